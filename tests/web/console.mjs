@@ -6,7 +6,7 @@ import { keyboard } from './keyboard.mjs';
 import { closed, look as lookAt, openWindow } from './page_checks.mjs';
 
 const page = await openWindow();
-const { choose, enter, follow, here, menu, press, push, says, tick, type, unfold } = keyboard(page);
+const { choose, enter, follow, here, menu, openMenu, press, push, says, tick, type, typeDate, unfold } = keyboard(page);
 
 /** Checks the page, then switches to another node. */
 async function look(name) {
@@ -42,21 +42,21 @@ async function signIn() {
 }
 
 async function addUser() {
-  await menu('People');
-  await follow('Add somebody');
+  await menu('Users');
+  await follow('Add user');
   await type('First name', 'Zoe');
   await type('Last name', 'Vogt');
   await type('E-mail', 'zoe@example.org');
-  await push('Create the account');
-  await says('The account is there.');
+  await push('Create user');
+  await says('The user was created.');
   await look('user');
 }
 
 /** The list updates during typing, a status line reports the results, and the focus does not move. */
 async function findUser() {
-  await menu('People');
-  await type('Name, user name', 'vog');
-  await page.locator('#list-status[role=status]', { hasText: /^1 person, with .*vog/ }).waitFor();
+  await menu('Users');
+  await type('Name, email', 'vog');
+  await page.locator('#list-status[role=status]', { hasText: /^1 user, with .*vog/ }).waitFor();
   ensure(await page.evaluate("document.activeElement.id === 'search'"), 'the search loses the focus');
   await page.keyboard.type('t');
   await page.locator('#list-status', { hasText: 'vogt' }).waitFor();
@@ -92,7 +92,7 @@ async function addApplication() {
 
 async function suspendByMistake() {
   await open('Zoe Vogt');
-  await confirm('Suspend');
+  await confirm('Suspend…', 'Suspend');
   await says('Zoe Vogt is suspended.');
   await push('Undo');
   await says('Zoe Vogt can sign in again.');
@@ -100,28 +100,28 @@ async function suspendByMistake() {
 
 async function changeAccount() {
   await open('Zoe Vogt');
-  await follow('Change details');
+  await follow('Edit profile');
   await type('Institute', 'Example University');
   await unfold('More details');
-  await tick('This is the account of a program');
+  await tick('Service account');
   await push('Save');
   await says('Example University');
-  await push('Mail a link for a new one');
+  await push('Email password link');
   await says('A link for a new password was sent');
-  await push('Set a last day');
-  await type('Last day', '2040-01-31');
-  await push('Set a last day');
-  await says('The last day is 31 January 2040');
-  await push('Add to a group');
-  await choose('Group', 'staff');
-  await push('Add to a group');
+  await push('Set expiry date');
+  await typeDate('Last day', '2040-01-01');
+  await enter();
+  await says('Expires on 1 January 2040');
+  await push('Add to group');
+  await type('Group', 'staff');
+  await enter();
   await push('Remove from staff');
   await says('Zoe Vogt has left the group.');
 }
 
 /** Adds an item on a user's page, then removes it. */
 async function addAndRemove(button, fields, submit, remove, sure) {
-  await unfold('Add something');
+  if (button !== 'Grant role') await openMenu('More');
   await push(button);
   for (const [label, text] of Object.entries(fields)) await type(label, text);
   await push(submit);
@@ -132,11 +132,11 @@ async function addAndRemove(button, fields, submit, remove, sure) {
 
 async function changeBelongings() {
   await open('Zoe Vogt');
-  await addAndRemove('Give a role', {}, 'Give', 'Withdraw: Reader', 'Withdraw');
+  await addAndRemove('Grant role', {}, 'Grant', 'Revoke: Reader', 'Revoke');
   await addAndRemove('Add a certificate', { Certificate: asked.certificate }, 'Add', /^Unlink/, 'Unlink');
   await addAndRemove('Add a certificate', { 'Certificate of': 'CN=Zoe Vogt,O=Example', 'Issued by': 'CN=Example CA' }, 'Add', 'Unlink Zoe Vogt', 'Unlink');
   await addAndRemove('Add an SSH key', { 'Public key': asked.ssh_key }, 'Add', /^Unlink/, 'Unlink');
-  await addAndRemove('Link another login', { Issuer: 'https://login.example.edu', Subject: 'zv' }, 'Add', 'Unlink zv', 'Unlink');
+  await addAndRemove('Link an external account', { Issuer: 'https://login.example.edu', Subject: 'zv' }, 'Add', 'Unlink zv', 'Unlink');
   await addAndRemove('Set an attribute', { Name: 'nickname', Value: 'zv' }, 'Save', 'Remove nickname');
   await addAndRemove('Set a label', { Name: 'site', Value: 'Bonn' }, 'Save', 'Remove site');
 }
@@ -225,9 +225,9 @@ async function manageApplication() {
 /** One user's consent to a client, all of a client's access, and the client itself. */
 async function endAccess() {
   await open('Test User mira');
-  await confirm('Withdraw access of Data portal', 'Withdraw');
+  await confirm('Revoke access of Data portal', 'Revoke');
   await confirm('Sign out everywhere');
-  await says('All sessions and tokens are ended.');
+  await says('All sessions and tokens were revoked.');
   await menu('Applications');
   await follow(/^Data portal/);
   await follow('Settings: Data portal');
@@ -266,14 +266,14 @@ async function manageRules() {
     await says('The acceptable use policy was saved.');
   }
   await open('Noa Lind');
-  await confirm('Note as signed');
+  await confirm('Record signature');
   await confirm('Ask to sign again');
-  await says('The rules of use are to be signed again.');
+  await says('The acceptable use policy must be signed again.');
 }
 
 async function deleteUser() {
   await open('Noa Lind');
-  await confirm('Delete the account');
+  await confirm('Delete…', 'Delete account');
   await says('The account of Noa Lind is deleted.');
 }
 

@@ -59,12 +59,19 @@ export function keyboard(page) {
       await enter(entry(name));
     },
     tick: (name) => space(named('checkbox')(name)),
+    openMenu: (name) => space(named('button')(name)),
     unfold: (words) => space(main.locator('summary', { hasText: words }).last()),
     /** Replaces a field's value. `label` is the start of its name. */
     async type(label, text) {
       await goTo(page.getByLabel(new RegExp(`^${label}`)).and(page.locator('input, textarea')).first());
       await press('Control+A');
       await page.keyboard.insertText(text);
+    },
+    /** Types a date such as 2040-01-31 into a date field, which Chromium shows with the month first. */
+    async typeDate(label, date) {
+      const [year, month, day] = date.split('-');
+      await goTo(main.getByLabel(new RegExp(`^${label}`)));
+      await page.keyboard.type(month + day + year);
     },
     /** Chooses from a list by typing. */
     async choose(label, text) {

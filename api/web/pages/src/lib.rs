@@ -46,6 +46,8 @@ mod email_change_test;
 #[cfg(test)]
 mod factor_test;
 #[cfg(test)]
+mod failed_sign_in_test;
+#[cfg(test)]
 mod forgot_password_test;
 #[cfg(test)]
 mod group_requests_test;

@@ -45,6 +45,8 @@ macro_rules! message_files {
             include_str!(concat!("../messages/", $language, "/dashboard.ftl")),
             include_str!(concat!("../messages/", $language, "/search.ftl")),
             include_str!(concat!("../messages/", $language, "/users.ftl")),
+            include_str!(concat!("../messages/", $language, "/user_import.ftl")),
+            include_str!(concat!("../messages/", $language, "/user_sign_ins.ftl")),
             include_str!(concat!("../messages/", $language, "/group_tree.ftl")),
             include_str!(concat!("../messages/", $language, "/clients.ftl")),
             include_str!(concat!("../messages/", $language, "/client_form.ftl")),

@@ -59,3 +59,23 @@ pub(crate) async fn list(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<Li
         sign_ins: recent.into_iter().map(to_view).collect(),
     }))
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use crate::testing::TestNode;
+
+    #[tokio::test]
+    async fn blockers_and_methods_are_reported() {
+        let node = TestNode::with_realm().await;
+        let path = "/v1/realms/vo/users/name:kai/sign-ins";
+        assert_eq!(node.get(path).await.status, 404);
+        let user = json!({ "user_name": "kai", "active": false, "password": "nine blue herons fly" });
+        assert_eq!(node.post("/v1/realms/vo/users", &user.to_string()).await.status, 201);
+        assert_eq!(
+            node.get(path).await.json(),
+            json!({ "blockers": ["suspended"], "methods": ["password"], "sign_ins": [] })
+        );
+    }
+}

@@ -36,6 +36,7 @@ struct SearchPage {
 /// The results of one kind.
 struct ResultSection {
     heading: String,
+    icon: Option<&'static str>,
     links: Vec<ResultLink>,
     /// The URL and label of the full list, if there are more results.
     full_list_link: Option<(String, String)>,
@@ -43,7 +44,12 @@ struct ResultSection {
 
 fn build_section(lang: Lang, results: SectionResults) -> ResultSection {
     let show_all_link = results.has_more.then(|| (results.full_list_url, lang.text(results.text.full_list_label)));
-    ResultSection { heading: lang.text(results.text.heading), links: results.links, full_list_link: show_all_link }
+    ResultSection {
+        heading: lang.text(results.text.heading),
+        icon: results.text.icon,
+        links: results.links,
+        full_list_link: show_all_link,
+    }
 }
 
 /// Renders the search results.

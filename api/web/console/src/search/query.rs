@@ -26,16 +26,18 @@ pub(super) struct ResultLink {
     pub(super) text: String,
 }
 
-/// The message keys for one kind of result.
+/// The message keys and the icon for one kind of result.
 pub(super) struct SectionKeys {
     pub(super) heading: &'static str,
+    /// `None` for users, who have avatars.
+    pub(super) icon: Option<&'static str>,
     pub(super) full_list_label: &'static str,
 }
 
 /// The results of one kind.
 pub(super) struct SectionResults {
     pub(super) text: SectionKeys,
-    /// The formatted count, such as "12 people".
+    /// The formatted count, such as "12 users".
     pub(super) count: String,
     /// Whether there are more results than are shown.
     pub(super) has_more: bool,
@@ -93,7 +95,7 @@ async fn search_users(request: &AuthenticatedRequest, search: &str) -> Result<Se
         Ok::<_, AbortError>((page.total, links))
     });
     let (total, links) = results.await?;
-    let keys = SectionKeys { heading: "menu-users", full_list_label: "search-all-users" };
+    let keys = SectionKeys { heading: "menu-users", icon: None, full_list_label: "search-all-users" };
     let count = format_count(request.lang(), total);
     let has_more = total.is_none_or(|total| total > MAX_RESULTS);
     Ok(SectionResults {
@@ -119,7 +121,7 @@ async fn search_groups(
         Ok::<_, AbortError>((results.total, results.ids.iter().filter_map(group_link).collect()))
     });
     let (total, links) = results.await?;
-    let keys = SectionKeys { heading: "menu-groups", full_list_label: "search-all-groups" };
+    let keys = SectionKeys { heading: "menu-groups", icon: Some("group"), full_list_label: "search-all-groups" };
     let count = request.lang().format_count("search-groups", total);
     Ok(SectionResults {
         text: keys,
@@ -141,7 +143,11 @@ async fn search_client_section(request: &AuthenticatedRequest, search: &str) -> 
     })
     .await?;
     Ok(SectionResults {
-        text: SectionKeys { heading: "menu-applications", full_list_label: "search-all-applications" },
+        text: SectionKeys {
+            heading: "menu-applications",
+            icon: Some("apps"),
+            full_list_label: "search-all-applications",
+        },
         count: matches.format_total(request.lang(), "search-applications"),
         has_more: matches.next.is_some(),
         links: matches.items,

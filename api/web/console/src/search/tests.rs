@@ -26,12 +26,12 @@ async fn administrator_finds_all_kinds_with_counts() {
     let fixture = setup();
     let ada = fixture.browser("ada");
     let page = ada.get("/search?search=MIRA").await;
-    assert!(page.contains_text("1 person, 1 group and 1 application"));
+    assert!(page.contains_text("1 user, 1 group and 1 application"));
     let elements = page.elements();
     let status = elements.iter().find(|element| element.get("id") == Some("list-status")).unwrap();
     assert_eq!(status.get("role"), Some("status"));
     assert!(elements.iter().any(|element| element.get("data-live") == Some("list")));
-    assert!(ada.get("/search?search=zzz").await.contains_text("Nothing that you may see"));
+    assert!(ada.get("/search?search=zzz").await.contains_text("No results."));
     assert_eq!(ada.get("/search").await.status, 200);
 }
 
@@ -39,9 +39,9 @@ async fn administrator_finds_all_kinds_with_counts() {
 #[tokio::test]
 async fn users_find_only_what_they_may_open() {
     let fixture = setup();
-    assert!(fixture.browser("mira").get("/search?search=mira").await.contains_text("Nothing that you may see"));
+    assert!(fixture.browser("mira").get("/search?search=mira").await.contains_text("No results."));
     fixture.run_operation(|tx| add_manager(tx, &vo(), GroupId([1; 16]), MIRA, &Caller::system()));
-    for (name, expected) in [("mira", "1 person and 1 group"), ("ada", "1 person, 1 group and 1 application")] {
+    for (name, expected) in [("mira", "1 user and 1 group"), ("ada", "1 user, 1 group and 1 application")] {
         let browser = fixture.browser(name);
         let page = browser.get("/search?search=mira").await;
         assert!(page.contains_text(expected), "{name}: {}", page.text);
@@ -61,7 +61,7 @@ async fn ten_results_are_shown_with_link_to_the_rest() {
         fixture.create_user(&format!("vogt{n:02}"), UserId([n + 1; 16]));
     }
     let page = fixture.browser("ada").get("/search?search=vogt").await;
-    assert!(page.contains_text("12 people") && page.contains_text("/people?search=vogt"));
+    assert!(page.contains_text("12 users") && page.contains_text("/people?search=vogt"));
     let elements = page.elements();
     let hrefs = elements.iter().filter_map(|element| element.get("href"));
     assert_eq!(hrefs.filter(|href| href.starts_with("/people/")).count(), 10);

@@ -23,6 +23,8 @@ pub(super) enum UserCategory {
     #[default]
     All,
     Suspended,
+    /// Users whose account end time has passed.
+    Expired,
     /// Users with a role for the whole organisation.
     WithRole,
     /// Users whose account expires so soon that they have been notified.
@@ -31,12 +33,28 @@ pub(super) enum UserCategory {
 
 impl UserCategory {
     /// Each category, with its name in the query string and the message key for its label.
-    pub(super) const ALL: [(Self, &'static str, &'static str); 4] = [
+    pub(super) const ALL: [(Self, &'static str, &'static str); 5] = [
         (Self::All, "", "users-only-all"),
         (Self::Suspended, "suspended", "users-only-suspended"),
-        (Self::WithRole, "role", "users-only-role"),
+        (Self::Expired, "expired", "users-only-expired"),
         (Self::Expiring, "ending", "users-only-ending"),
+        (Self::WithRole, "role", "users-only-role"),
     ];
+
+    /// Returns the number of users in the category, if it is known without a scan.
+    pub(super) fn count(self, lists: &RealmLists, now_ms: u64) -> Option<usize> {
+        let count = |query: UserListQuery| query.count_matches(&lists.users);
+        match self {
+            Self::All => Some(lists.users.len()),
+            Self::Suspended => lists.users.count_suspended(),
+            Self::Expired => Some(count(expired_query(now_ms))),
+            Self::Expiring => {
+                let with_suspended = count(UserListQuery { active: None, ..expiring_query(now_ms) });
+                (with_suspended <= MAX_COUNTED).then(|| count(expiring_query(now_ms)))
+            }
+            Self::WithRole => None,
+        }
+    }
 
     fn name(self) -> &'static str {
         Self::ALL.into_iter().find(|(category, ..)| *category == self).map_or("", |(_, name, _)| name)
@@ -88,6 +106,9 @@ impl UserFilter {
             UserCategory::All => {}
             UserCategory::Suspended => query.active = Some(false),
             UserCategory::WithRole => query.only_ids = Some(users_with_role(reader, lists)?),
+            UserCategory::Expired => {
+                query = UserListQuery { terms: query.terms, search_certificates: true, ..expired_query(now_ms) }
+            }
             UserCategory::Expiring => {
                 query = UserListQuery { terms: query.terms, search_certificates: true, ..expiring_query(now_ms) }
             }
@@ -95,12 +116,13 @@ impl UserFilter {
         Ok(query)
     }
 
-    /// Describes the result, such as "12 people, suspended, with “vogt”". `number` is `None` if there are more users
+    /// Describes the result, such as "12 users, suspended, with “vogt”". `number` is `None` if there are more users
     /// than are counted.
     pub(super) fn describe_count(&self, lang: Lang, number: Option<usize>) -> String {
         let category = match self.category {
             UserCategory::All => None,
             UserCategory::Suspended => Some("users-count-suspended"),
+            UserCategory::Expired => Some("users-count-expired"),
             UserCategory::WithRole => Some("users-count-role"),
             UserCategory::Expiring => Some("users-count-ending"),
         };
@@ -113,11 +135,19 @@ impl UserFilter {
     }
 }
 
+/// Returns how long before an account expires its user is notified.
+pub(super) fn notice_period_ms() -> u64 {
+    u64::try_from(account_expiry::NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX)
+}
+
+fn expired_query(now_ms: u64) -> UserListQuery {
+    UserListQuery { end_time_range: Some(0..now_ms), sort_by: ListField::EndTime, ..UserListQuery::default() }
+}
+
 /// Returns the query for users whose account expires so soon that they have been notified, earliest first.
 pub(crate) fn expiring_query(now_ms: u64) -> UserListQuery {
-    let notice_period_ms = u64::try_from(account_expiry::NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX);
     UserListQuery {
-        end_time_range: Some(now_ms..now_ms.saturating_add(notice_period_ms)),
+        end_time_range: Some(now_ms..now_ms.saturating_add(notice_period_ms())),
         active: Some(true),
         sort_by: ListField::EndTime,
         ..UserListQuery::default()

@@ -5,10 +5,18 @@ mod create;
 mod detail;
 mod export;
 pub(crate) mod filter;
+mod group_input;
+mod import;
 mod list;
+mod list_row;
 mod profile;
 mod role_labels;
+mod status;
 
+#[cfg(test)]
+mod sign_in_test;
+#[cfg(test)]
+mod testing;
 #[cfg(test)]
 mod tests;
 
@@ -21,6 +29,8 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
         Route::get("/people", list::show),
         Route::post("/people", bulk::submit),
+        Route::get("/people/import", import::show),
+        Route::post("/people/import", import::submit),
         Route::get("/people/new", create::show),
         Route::post("/people/new", create::submit),
         Route::get("/people/{id}", detail::show),

@@ -2,34 +2,24 @@
 
 use std::time::Duration;
 
+use woad_authorization::role::{self, RoleSettings};
+use woad_identity::clients::client::{ClientPatch, NewClient};
 use woad_identity::events::outbox::{self, MessageKind, MessageState};
 use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::users::admin_role::{self, Role, RoleHolder};
 use woad_identity::users::group::{self, MembershipPeriod, NewGroup};
 use woad_identity::users::user::{self, Provenance, User, UserPatch, UserStatus};
-use woad_identity::{Caller, GroupId, UserId};
+use woad_identity::{Caller, ClientId, GroupId, UserId};
 
-use crate::testing::{ADA, BEN, Browser, ConsoleFixture, MIRA, PageExt, TestResponse, vo};
+use super::testing::{ATLAS, fixture_with_atlas, follow_redirect, membership_expiry, press, user_url};
+use crate::testing::{ADA, BEN, ConsoleFixture, MIRA, PageExt, vo};
 
-const ATLAS: GroupId = GroupId([0xa7; 16]);
 /// A day in 2028.
 const END_MS: u64 = 1_850_000_000_000;
-
-fn fixture_with_atlas() -> ConsoleFixture {
-    let fixture = ConsoleFixture::new();
-    let new = NewGroup { id: ATLAS, name: "atlas".into(), ..NewGroup::default() };
-    fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system()));
-    fixture
-}
 
 fn join_atlas(fixture: &ConsoleFixture, user: UserId, period: Option<MembershipPeriod>) {
     let provenance = Provenance::Administrator;
     fixture.run_operation(|tx| group::add_member(tx, &vo(), user, ATLAS, period, provenance, &Caller::system()));
-}
-
-/// Returns the expiry of a user's membership in atlas, or `None` if they are not a member.
-fn membership_expiry(fixture: &ConsoleFixture, user: UserId) -> Option<u64> {
-    fixture.read_as_system(|reader| Ok(reader.membership(user, ATLAS)?.map(|membership| membership.row.expires_ms)))
 }
 
 fn load_user(fixture: &ConsoleFixture, id: UserId) -> User {
@@ -38,16 +28,6 @@ fn load_user(fixture: &ConsoleFixture, id: UserId) -> User {
 
 fn is_active(fixture: &ConsoleFixture, id: UserId) -> bool {
     load_user(fixture, id).status().unwrap() == UserStatus::Active
-}
-
-/// Follows the redirect after an action.
-async fn follow_redirect(browser: &Browser<'_>, response: &TestResponse) -> TestResponse {
-    assert_eq!(response.status, 303, "{}", response.text);
-    browser.get(response.location()).await
-}
-
-fn user_url(id: UserId) -> String {
-    format!("/people/{id}")
 }
 
 /// Creates users named `kai00`, `kai01`…
@@ -72,17 +52,18 @@ async fn removing_member_keeps_user_and_group_and_undo_restores_expiry() {
         "{}",
         user_page.text
     );
-    let leave_response = ada.submit_form_to(&user_url(MIRA), &user_page, "/people", &[]).await;
+    let leave_response = press(&ada, &user_page, "Remove from atlas").await;
     let result_page = follow_redirect(&ada, &leave_response).await;
     assert!(
-        result_page.contains_text("Mira has left the group.") && result_page.contains_text("In no group."),
+        result_page.contains_text("Mira has left the group.")
+            && result_page.contains_text("Not a member of any group."),
         "{}",
         result_page.text
     );
     assert_eq!(membership_expiry(&fixture, MIRA), None);
     assert!(is_active(&fixture, MIRA) && fixture.read_as_system(|reader| reader.group(ATLAS)).is_some());
     let undo_response = ada.submit_form_to(leave_response.location(), &result_page, "/people", &[]).await;
-    assert!(follow_redirect(&ada, &undo_response).await.contains_text("All is as it was before."));
+    assert!(follow_redirect(&ada, &undo_response).await.contains_text("The change was undone."));
     assert_eq!(membership_expiry(&fixture, MIRA), Some(END_MS));
 }
 
@@ -104,9 +85,9 @@ async fn user_in_many_groups_gets_one_remove_button_that_asks_for_the_group() {
         "{}",
         user_page.text
     );
-    let prompt = ada.submit_form_to(&user_url(MIRA), &user_page, "/people", &[("act", "leave")]).await;
+    let prompt = press(&ada, &user_page, "Remove from group").await;
     assert!(
-        prompt.contains_text("Take Mira out of a group?") && membership_expiry(&fixture, MIRA).is_some(),
+        prompt.contains_text("Remove Mira from a group?") && membership_expiry(&fixture, MIRA).is_some(),
         "{}",
         prompt.text
     );
@@ -124,9 +105,9 @@ async fn search_counts_up_to_a_thousand_and_confirmation_has_exact_number() {
     let ada = fixture.browser("ada");
     let url = "/people?search=k&choose=true";
     let list = ada.get(url).await;
-    assert!(list.contains_text("All that the list finds: More than 1,000 people"), "{}", list.text);
+    assert!(list.contains_text("Apply to all matches: More than 1,000 users"), "{}", list.text);
     let prompt = ada.submit_form_to(url, &list, "/people", &[("act", "suspend"), ("all", "true")]).await;
-    assert!(prompt.contains_text("Suspend 1,003 people?"), "{}", prompt.text);
+    assert!(prompt.contains_text("Suspend 1,003 users?"), "{}", prompt.text);
 }
 
 /// "All" means the users that the confirmation page counted, and no others.
@@ -138,21 +119,21 @@ async fn bulk_action_on_all_matches_is_confirmed_again_when_they_change() {
     let url = "/people?search=KAI&rows=10&choose=true";
     let list = ada.get(url).await;
     assert!(
-        list.contains_text("12 people, with “KAI”") && list.contains_text("All that the list finds: 12 people"),
+        list.contains_text("12 users, with “KAI”") && list.contains_text("Apply to all matches: 12 users"),
         "{}",
         list.text
     );
     let unknown = ada.submit_form_to(url, &list, "/people", &[("act", "suspend")]).await;
-    assert!(follow_redirect(&ada, &unknown).await.contains_text("Nobody was chosen, and nothing was done."));
+    assert!(follow_redirect(&ada, &unknown).await.contains_text("No users were selected."));
     let prompt = ada.submit_form_to(url, &list, "/people", &[("act", "suspend"), ("all", "true")]).await;
-    assert!(prompt.contains_text("Suspend 12 people?") && prompt.contains_text("with “KAI”"), "{}", prompt.text);
+    assert!(prompt.contains_text("Suspend 12 users?") && prompt.contains_text("with “KAI”"), "{}", prompt.text);
     assert!(is_active(&fixture, UserId([1; 16])), "no user is suspended before confirmation");
     create_users(&fixture, 13..14);
     let again = ada.submit_form_to("/people", &prompt, "/people", &[]).await;
-    assert!(again.contains_text("Suspend 13 people?") && again.contains_text("The list has changed"), "{}", again.text);
+    assert!(again.contains_text("Suspend 13 users?") && again.contains_text("The list has changed"), "{}", again.text);
     assert!(is_active(&fixture, UserId([1; 16])));
     let result = ada.submit_form_to("/people", &again, "/people", &[]).await;
-    assert!(follow_redirect(&ada, &result).await.contains_text("13 people are suspended."));
+    assert!(follow_redirect(&ada, &result).await.contains_text("13 users are suspended."));
     assert!((1..14).all(|number| !is_active(&fixture, UserId([number; 16]))));
     assert!([ADA, MIRA, BEN].into_iter().all(|id| is_active(&fixture, id)));
 }
@@ -165,9 +146,9 @@ async fn timed_out_bulk_action_is_reported_and_can_continue() {
     let form = [("act", "suspend"), ("all", "true")];
     let prompt = ada.open_and_submit("/people?search=kai&choose=true", &form).await;
     let rest = ada.submit_form_to("/people", &prompt, "/people", &[]).await;
-    assert!(rest.contains_text("64 people are suspended.") && rest.contains_text("Suspend 6 people?"), "{}", rest.text);
+    assert!(rest.contains_text("64 users are suspended.") && rest.contains_text("Suspend 6 users?"), "{}", rest.text);
     let result = ada.submit_form_to("/people", &rest, "/people", &[]).await;
-    assert!(follow_redirect(&ada, &result).await.contains_text("6 people are suspended."));
+    assert!(follow_redirect(&ada, &result).await.contains_text("6 users are suspended."));
     assert!((100..170).all(|number| !is_active(&fixture, UserId([number; 16]))));
 }
 
@@ -182,7 +163,7 @@ async fn profile_form_updates_only_changed_fields() {
         [("given", given_name), ("shown", "Mira"), ("email", email), ("user-name", "mira")]
     };
     let named = first_tab.submit_form(&form, &first, &form_fields("Mirabel", "mira@example.org")).await;
-    assert!(follow_redirect(&first_tab, &named).await.contains_text("The details are saved."));
+    assert!(follow_redirect(&first_tab, &named).await.contains_text("The profile was saved."));
     let moved = second_tab.submit_form(&form, &second, &form_fields("", "mira@lab.example")).await;
     assert_eq!(moved.status, 303, "{}", moved.text);
     let row = load_user(&fixture, MIRA);
@@ -211,7 +192,7 @@ async fn skipped_users_are_named_and_resubmitting_repeats_nothing() {
     let ada = format!("person-{ADA}");
     let chosen = [("act", "suspend"), (mira.as_str(), "true"), (ada.as_str(), "true")];
     let prompt = ben.open_and_submit("/people?choose=true", &chosen).await;
-    assert!(prompt.contains_text("Suspend 2 people?") && prompt.contains_text("Mira"), "{}", prompt.text);
+    assert!(prompt.contains_text("Suspend 2 users?") && prompt.contains_text("Mira"), "{}", prompt.text);
     let result = ben.submit_form_to("/people", &prompt, "/people", &[]).await;
     let result_page = follow_redirect(&ben, &result).await;
     assert!(
@@ -240,7 +221,7 @@ async fn user_page_shows_only_that_users_data() {
     let own_page = ada.get(&user_url(ADA)).await;
     assert!(
         mira.contains_text("mira@example.org")
-            && mira.contains_text("In no group.")
+            && mira.contains_text("Not a member of any group.")
             && !mira.contains_text("Administrator</bdi>"),
         "{}",
         mira.text
@@ -261,7 +242,7 @@ async fn outcome_persists_and_can_be_undone_later() {
     fixture.sign_in_user("mira");
     let ada = fixture.browser("ada");
     let user_page = ada.get(&user_url(MIRA)).await;
-    let prompt = ada.submit_form_to(&user_url(MIRA), &user_page, "/people", &[("act", "suspend")]).await;
+    let prompt = press(&ada, &user_page, "Suspend…").await;
     assert!(prompt.contains_text("Suspend Mira?") && prompt.contains_text("1 session ends."), "{}", prompt.text);
     let result = ada.submit_form_to("/people", &prompt, "/people", &[]).await;
     assert!(!is_active(&fixture, MIRA));
@@ -304,7 +285,7 @@ async fn group_manager_sees_names_and_adds_users_to_group() {
     let ben = fixture.browser("ben");
     let list = ben.get("/people?only=suspended").await;
     assert!(
-        list.contains_text("3 people") && list.contains_text("Mira") && !list.contains_text("mira@example.org"),
+        list.contains_text("3 users") && list.contains_text("Mira") && !list.contains_text("mira@example.org"),
         "{}",
         list.text
     );
@@ -317,8 +298,10 @@ async fn group_manager_sees_names_and_adds_users_to_group() {
         "{}",
         user_page.text
     );
-    let prompt = ben.submit_form_to(&user_url(MIRA), &user_page, "/people", &[]).await;
-    assert!(prompt.contains_text("Which group does Mira join?") && prompt.contains_text("atlas"), "{}", prompt.text);
+    let prompt = press(&ben, &user_page, "Add to group").await;
+    let prompt = ben.submit_form_to("/people", &prompt, "/people", &[("group", "atl"), ("kept", "find:group:")]).await;
+    assert!(!prompt.contains_text("The list has changed"));
+    assert!(prompt.contains_text("Add Mira to a group") && prompt.contains_text("atlas"), "{}", prompt.text);
     let result = ben.submit_form_to("/people", &prompt, "/people", &[("group", "atlas")]).await;
     assert!(follow_redirect(&ben, &result).await.contains_text("Mira is in the group."));
     assert_eq!(membership_expiry(&fixture, MIRA), Some(0));
@@ -351,7 +334,7 @@ async fn user_details_are_added_and_removed_on_user_page() {
     let steps: [(&str, FormFields<'_>, &str); 5] = [
         ("add-certificate", &[("subject", "/C=IT/O=Lab/CN=Mira"), ("issuer", "/C=IT/O=Lab/CN=CA")], "Unlink Mira"),
         ("add-login", &[("kind", "1"), ("issuer", "https://idp.example"), ("subject", "m1")], "Unlink m1"),
-        ("give-role", &[("role", "auditor")], "Withdraw: Auditor"),
+        ("give-role", &[("role", "auditor")], "Revoke: Auditor"),
         ("set-attribute", &[("name", "orcid"), ("value", "0000-0001")], "Remove orcid"),
         ("set-label", &[("name", "example.org/site"), ("value", "CNAF")], "Remove example.org/site"),
     ];
@@ -364,7 +347,7 @@ async fn user_details_are_added_and_removed_on_user_page() {
     let prompt = ada.submit_form_to(&user_url(MIRA), &user_page, &user_url(MIRA), &[("act", "delete")]).await;
     assert!(
         prompt.contains_text("Delete the account of Mira?")
-            && prompt.contains_text("2 certificates, keys and logins go."),
+            && prompt.contains_text("2 certificates, keys and linked accounts are removed."),
         "{}",
         prompt.text
     );
@@ -390,6 +373,8 @@ async fn password_links_are_emailed_if_realm_sends_email() {
     assert!(
         follow_redirect(&ada, &mailed).await.contains_text("A link for a new password was sent to mira@example.org.")
     );
+    let emails_url = format!("/settings/sent-emails?user={MIRA}");
+    assert!(!user_page.contains_text(&emails_url) && ada.get(&user_url(MIRA)).await.contains_text(&emails_url));
     let waiting = fixture
         .memory_store
         .with_view(|view| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 9, &Caller::system()));
@@ -398,4 +383,42 @@ async fn password_links_are_emailed_if_realm_sends_email() {
     queued_emails.sort();
     let expected = [("eva@lab.example", "account-created"), ("mira@example.org", "forgotten-password")];
     assert_eq!(queued_emails, expected.map(|(to, queued_emails)| (to.to_owned(), queued_emails.to_owned())));
+}
+
+#[tokio::test]
+async fn list_ignores_accents_and_stays_small_with_a_hundred_rows() {
+    let fixture = fixture_with_atlas();
+    for number in 0..101_u128 {
+        let id = UserId(number.to_be_bytes());
+        let hash = woad_test_realm::cheap_password_hash();
+        fixture.insert_user(id, &format!("zoe.lindqvist{number}"), "Zoë Müller-Lindqvist", Some(&hash));
+        join_atlas(&fixture, id, None);
+    }
+    let list = fixture.browser("ada").get("/people?search=muller&rows=100").await;
+    assert!(list.contains_text("101 users") && list.contains_text("atlas"), "{}", list.text);
+    assert!(list.text.len() < 100 * 1024, "{}", list.text.len());
+}
+
+#[tokio::test]
+async fn application_roles_are_named_on_the_page_and_before_deletion() {
+    let fixture = fixture_with_atlas();
+    join_atlas(&fixture, MIRA, None);
+    let grant_types = Some(vec!["client_credentials".into()]);
+    let fields = ClientPatch { client_name: Some("Team wiki".into()), grant_types, ..ClientPatch::default() };
+    fixture
+        .insert_client("vo", &NewClient { id: ClientId::parse("c1").unwrap(), fields, dynamically_registered: false });
+    for (name, holder) in [("c1/editor", RoleHolder::User(MIRA)), ("c1/viewer", RoleHolder::Group(ATLAS))] {
+        let name = role::parse_name(name).unwrap();
+        fixture.commit(|tx| role::define(tx, &vo(), &name, &RoleSettings::default(), &Caller::system()).unwrap());
+        fixture.commit(|tx| {
+            role::grant(tx, &vo(), &name, holder, MembershipPeriod::PERMANENT, &Caller::system()).unwrap();
+        });
+    }
+    let ada = fixture.browser("ada");
+    let page = ada.get(&user_url(MIRA)).await;
+    for text in ["Team wiki: editor", "Team wiki: viewer", "through the group atlas"] {
+        assert!(page.contains_text(text), "{text}: {}", page.text);
+    }
+    let prompt = press(&ada, &page, "Delete…").await;
+    assert!(prompt.contains_text("editor") && !prompt.contains_text("viewer"), "{}", prompt.text);
 }

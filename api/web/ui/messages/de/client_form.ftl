@@ -35,5 +35,4 @@ client-form-secret-once = Kopieren Sie das Geheimnis jetzt: Es wird nur dieses e
 client-form-id = Client-ID
 client-form-secret = Client-Secret
 client-form-issuer = Issuer-URL
-client-form-copied = Kopiert.
 client-form-done = Fertig

@@ -88,7 +88,6 @@ source-delete-text = Niemand meldet sich mehr darüber an. Ihre Gruppen bleiben.
 source-deleted = { $name } ist gelöscht.
 source-has-users = Personen gehören dazu, darum bleibt sie. Nehmen Sie sie in den Einstellungen außer Gebrauch, oder lassen Sie den Betrieb die Personen verschieben.
 source-unconfirmed = Die Identitätsquelle führt diese Person nicht mehr, oder sie muss sich dort erneut anmelden.
-source-suspended-there = Seit { $day } von der Identitätsquelle gesperrt. Nur dort lässt sich das aufheben.
 source-owned = Das stammt aus der Identitätsquelle der Person: Ändern Sie es dort.
 source-membership = Die Mitgliedschaft von { $name } stammt aus der Identitätsquelle: Ändern Sie sie dort.
 

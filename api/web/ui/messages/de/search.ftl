@@ -1,7 +1,9 @@
 # The search box in the page header, and its results.
-search-title = Jemanden oder etwas finden
-search-text = Name, Adresse oder Gruppe
-search-none = Nichts, was Sie sehen dürfen, hat diese Wörter im Namen.
+search-title = Suche
+search-text = Benutzer, Gruppe oder Anwendung
+search-none = Keine Treffer.
+search-empty = Benutzer, Gruppen und Anwendungen finden
+search-hint = Geben Sie einen Teil eines Namens, einer E-Mail-Adresse oder Client-ID ein. Großschreibung und Akzente spielen keine Rolle.
 search-groups =
     { $count ->
         [one] 1 Gruppe
@@ -12,6 +14,6 @@ search-applications =
         [one] 1 Anwendung
        *[other] { $number } Anwendungen
     }
-search-all-users = Alle diese Personen zeigen
-search-all-groups = Alle diese Gruppen zeigen
-search-all-applications = Alle diese Anwendungen zeigen
+search-all-users = Alle passenden Benutzer
+search-all-groups = Alle passenden Gruppen
+search-all-applications = Alle passenden Anwendungen

@@ -35,5 +35,4 @@ client-form-secret-once = Copy the secret now: it is shown only this once.
 client-form-id = Client ID
 client-form-secret = Client secret
 client-form-issuer = Issuer URL
-client-form-copied = Copied.
 client-form-done = Done

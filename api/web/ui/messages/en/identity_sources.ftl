@@ -88,7 +88,6 @@ source-delete-text = Users can no longer sign in through it. Its groups are kept
 source-deleted = { $name } is deleted.
 source-has-users = This source cannot be deleted while it has users. Disable it in its settings, or ask an operator to move them.
 source-unconfirmed = This user’s identity source no longer lists them, or they have to sign in there again.
-source-suspended-there = Suspended by their identity source since { $day }. Only there can they be let in again.
 source-owned = This comes from the user's identity source: change it there.
 source-membership = The membership of { $name } comes from their identity source: change it there.
 

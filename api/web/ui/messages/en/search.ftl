@@ -1,7 +1,9 @@
 # The search box in the page header, and its results.
-search-title = Find somebody or something
-search-text = Name, address or group
-search-none = Nothing that you may see has these words in its name.
+search-title = Search
+search-text = User, group or application
+search-none = No results.
+search-empty = Find users, groups and applications
+search-hint = Enter part of a name, email address or client ID. Case and accents are ignored.
 search-groups =
     { $count ->
         [one] 1 group
@@ -12,6 +14,6 @@ search-applications =
         [one] 1 application
        *[other] { $number } applications
     }
-search-all-users = Show all these people
-search-all-groups = Show all these groups
-search-all-applications = Show all these applications
+search-all-users = All matching users
+search-all-groups = All matching groups
+search-all-applications = All matching applications

@@ -1,80 +1,101 @@
 # The user list and bulk actions.
-users-title = People
-users-new = Add somebody
-users-search = Name, user name, address or certificate
+users-title = Users
+users-lead = Everyone with an account in this organisation.
+users-new = Add user
+users-import = Import
+users-invite = Invite users
+users-cancel = Cancel
+users-search = Name, email or certificate subject
 users-search-names = Name or user name
-users-filter = Which people
+users-filter = User categories
+users-only-expired = Expired
 users-only-all = All
 users-only-suspended = Suspended
-users-only-role = With a role
-users-only-ending = Ending soon
-# Parts of the result summary, joined by commas: "12 people, suspended, with “vogt”".
+users-only-role = Admin roles
+users-only-ending = Expiring soon
+# Parts of the result summary, joined by commas: "12 users, suspended, with “vogt”".
 users-count =
     { $count ->
-        [0] Nobody
-        [one] 1 person
-       *[other] { $number } people
+        [0] No users
+        [one] 1 user
+       *[other] { $number } users
     }
-users-count-many = More than { $number } people
+users-count-many = More than { $number } users
 users-count-suspended = suspended
-users-count-role = with a role
-users-count-ending = whose accounts end within two weeks
+users-count-role = with an admin role
+users-count-expired = expired
+users-count-ending = expiring within two weeks
 users-count-search = with “{ $search }”
-users-order = Order
-users-by-name = By name
+users-order = Sort order
+users-by-name = By last name
+users-by-expiry = By expiry date
+users-empty = No matching users
+users-empty-hint = Try a shorter search text or another category.
+users-method = Signs in with
+users-last-sign-in = Last sign-in
+users-never = Never
+users-just-now = Just now
+users-ago = { $duration } ago
+users-status = Status
+users-status-active = Active
+users-status-suspended = Suspended
+users-status-expired = Expired
+users-status-expiring = Expires in { $duration }
+users-status-grace = Grace period
+users-status-unconfirmed = Not confirmed
+users-status-delayed = Temporarily locked
+users-status-aup = Policy not accepted
+users-status-action = Action required
+users-status-no-method = Not set up
 users-by-user-name = By user name
 users-by-newest = Newest first
-users-since = Member since
-users-note-suspended = suspended
-users-note-ended = ended on { $day }
-users-note-ends = until { $day }
 
-users-choose = Choose several
-users-choose-end = Back to the list
-users-pick = Choose { $name }
-users-all = All that the list finds: { $users }
+users-pick = Select { $name }
+users-select = Select
+users-selected = Selected users
+users-all = Apply to all matches: { $users }
 users-suspend = Suspend
-users-resume = Let in again
-users-join = Add to a group
-users-leave = Take out of a group
-users-end = Set a last day
+users-resume = Resume
+users-join = Add to group
+users-leave = Remove from group
+users-end = Set expiry date
 
 users-ask-suspend-one = Suspend { $name }?
 users-ask-suspend =
     { $count ->
-        [one] Suspend 1 person?
-       *[other] Suspend { $number } people?
+        [one] Suspend 1 user?
+       *[other] Suspend { $number } users?
     }
-users-ask-resume-one = Let { $name } in again?
+users-ask-resume-one = Resume { $name }?
 users-ask-resume =
     { $count ->
-        [one] Let 1 person in again?
-       *[other] Let { $number } people in again?
+        [one] Resume 1 user?
+       *[other] Resume { $number } users?
     }
-users-ask-join-one = Which group does { $name } join?
+users-ask-join-one = Add { $name } to a group
 users-ask-join =
     { $count ->
-        [one] Which group does 1 person join?
-       *[other] Which group do { $number } people join?
+        [one] Add 1 user to a group
+       *[other] Add { $number } users to a group
     }
-users-ask-leave-one = Take { $name } out of a group?
+users-ask-leave-one = Remove { $name } from a group?
 users-ask-leave =
     { $count ->
-        [one] Take 1 person out of a group?
-       *[other] Take { $number } people out of a group?
+        [one] Remove 1 user from a group?
+       *[other] Remove { $number } users from a group?
     }
-users-ask-end-one = Until when is { $name } a member?
+users-ask-end-one = Set the expiry date of { $name }
 users-ask-end =
     { $count ->
-        [one] Until when is 1 person a member?
-       *[other] Until when are { $number } people members?
+        [one] Set the expiry date of 1 user
+       *[other] Set the expiry date of { $number } users
     }
-users-ask-these = They are { $names }.
-users-ask-all = This is for all that the list finds: { $users }.
-users-ask-changed = The list has changed since you were asked. This is how it is now.
-users-ask-left = There was no time for the others yet.
-users-ask-suspended-one = Signing in is not possible until you let them in again.
-users-ask-suspended = They are signed out, and can't sign in until you let them in again. Applications lose their access.
+users-ask-these = This applies to { $names }.
+users-ask-all = This applies to all matches: { $users }.
+users-ask-changed = The list has changed since you confirmed. Check it and confirm again.
+users-ask-left = The time limit was reached. Continue with the remaining users.
+users-ask-suspended-one = They can't sign in until you resume the account.
+users-ask-suspended = They are signed out, and can't sign in until you resume their accounts. Applications lose their access.
 users-ask-sessions =
     { $count ->
         [one] 1 session ends.
@@ -85,168 +106,185 @@ users-ask-applications =
         [one] 1 application loses access.
        *[other] { $count } applications lose access.
     }
-users-ask-resume-means = They can sign in again. What was ended stays ended.
+users-ask-resume-means = They can sign in again. Earlier sessions and tokens stay revoked.
 users-ask-end-means = After that day they can't sign in any more.
 users-group = Group
 users-last-day = Last day
-users-last-day-hint = As 2027-01-31. Leave it empty if there is none.
+users-last-day-hint = Leave empty for no expiry.
+users-unknown-group = No group has this name. Select one of the matches.
 users-need-group = Choose a group.
 
 users-done-suspend-one = { $name } is suspended.
 users-done-suspend =
     { $count ->
-        [one] 1 person is suspended.
-       *[other] { $number } people are suspended.
+        [one] 1 user is suspended.
+       *[other] { $number } users are suspended.
     }
 users-done-resume-one = { $name } can sign in again.
 users-done-resume =
     { $count ->
-        [one] 1 person can sign in again.
-       *[other] { $number } people can sign in again.
+        [one] 1 user can sign in again.
+       *[other] { $number } users can sign in again.
     }
 users-done-join-one = { $name } is in the group.
 users-done-join =
     { $count ->
-        [one] 1 person has joined the group.
-       *[other] { $number } people have joined the group.
+        [one] 1 user has joined the group.
+       *[other] { $number } users have joined the group.
     }
 users-done-leave-one = { $name } has left the group.
 users-done-leave =
     { $count ->
-        [one] 1 person has left the group.
-       *[other] { $number } people have left the group.
+        [one] 1 user has left the group.
+       *[other] { $number } users have left the group.
     }
-users-done-end-one = The last day of { $name } is changed.
+users-done-end-one = The expiry date of { $name } was changed.
 users-done-end =
     { $count ->
-        [one] The last day of 1 person is changed.
-       *[other] The last day of { $number } people is changed.
+        [one] The expiry date of 1 user was changed.
+       *[other] The expiry date of { $number } users was changed.
     }
-users-was-so = All was so already.
-users-back = All is as it was before.
-users-none-chosen = Nobody was chosen, and nothing was done.
-users-none-to-suspend = There is nobody here whom you could suspend.
-users-none-to-resume = Nobody here is suspended.
-users-gone = There is nobody here any more.
+users-was-so = No changes were needed.
+users-back = The change was undone.
+users-none-chosen = No users were selected.
+users-none-to-suspend = None of these users can be suspended.
+users-none-to-resume = None of these users is suspended.
+users-gone = These users no longer exist.
 users-not-allowed = { $name }: you may not do this for them.
 users-not-last = { $name }: the organisation would be without an administrator.
 users-not-many = { $name }: this would be too many groups.
-users-not-gone = { $name }: not there any more.
+users-not-gone = { $name }: the user or group no longer exists.
 users-not-possible = { $name }: this is not possible.
 users-not-known = { $name }: it is not known yet whether it was done.
 users-not-now = { $name }: this did not work now. Please try again.
 users-not-more = And { $number } more.
 users-not-back =
     { $count ->
-        [one] 1 person could not be brought back.
-       *[other] { $count } people could not be brought back.
+        [one] The change could not be undone for 1 user.
+       *[other] The change could not be undone for { $count } users.
     }
 
 # The user detail page.
-user-edit = Change details
-user-suspended = Suspended since { $day }.
-user-ended = The account ended on { $day }.
-user-temporary-password = The password is temporary: at the next sign-in a new one is chosen.
-user-has-to-sign = The rules of use are to be signed at the next sign-in.
+user-edit = Edit profile
+user-facts = Details
+user-view-all = View all
+user-suspended = Suspended since { $day }
+user-ended = Expired on { $day }
+user-temporary-password = They will be asked to replace their temporary password.
+user-has-to-sign = They will be asked to accept the acceptable use policy. Until then, they get no new tokens.
 user-needs-factor = They have to add a second factor when they next sign in.
 user-passkeys = { $count ->
     [one] { $count } passkey
    *[other] { $count } passkeys
 }
-user-reset-factors = Remove all second factors
+user-reset-factors = Reset MFA
 user-ask-reset-factors = Remove all second factors of { $name }?
-user-means-reset-factors = They are signed out, and their password is then enough to get in or to add a new factor. Make sure that it is they who ask: call them back.
+user-means-reset-factors = They are signed out, and their password is then enough to sign in or to add a new factor. Verify who is asking, for example by calling them back.
 user-done-reset-factors = The second factors are removed.
-user-incomplete = Some details are missing, and asked for at the next sign-in.
+user-incomplete = They will be asked to complete the required profile fields.
 user-folded = { $count } entries
 user-groups = Groups
-user-groups-none = In no group.
+user-groups-none = Not a member of any group.
 user-group-from = from { $day }
 user-group-until = until { $day }
 user-leave = Remove from { $group }
-user-roles = Roles
+user-roles = Admin roles
+user-roles-none = No admin roles.
+user-app-roles = Application roles
+user-app-roles-none = None. Roles are assigned on each application's page.
 user-role-reader = Reader
-user-role-reader-gives = sees everything, and changes nothing
+user-role-reader-gives = Views everything except the audit log
 user-role-auditor = Auditor
-user-role-auditor-gives = sees everything, and what happened
-user-role-user-administrator = People's administrator
-user-role-user-administrator-gives = looks after people and groups
-user-role-applications = Applications' administrator
-user-role-applications-gives = looks after applications
+user-role-auditor-gives = Views everything, including the audit log
+user-role-user-administrator = User administrator
+user-role-user-administrator-gives = Manages users and groups
+user-role-applications = Application administrator
+user-role-applications-gives = Manages applications
 user-role-administrator = Administrator
-user-role-administrator-gives = may do everything here
-user-role-managing = Manager of a group
-user-role-manager-gives = looks after the group and those below it
+user-role-administrator-gives = Has every permission
+user-role-managing = Group manager
+user-role-manager-gives = Manages one group and its subgroups
 user-role-manager = Manager of { $group }
-user-role-by = by the group { $group }
-user-revoke-role = Withdraw: { $role }
-user-signing-in = Signing in
-user-password-forbidden = none: signs in through another service
-user-password-none = none yet
-user-email-link = Mail a link for a new one
-user-show-link = Show a link to pass on
+user-role-by = through the group { $group }
+user-role-included = included in { $role }
+user-revoke-role = Revoke: { $role }
+user-signing-in = Sign-in methods
+user-password-forbidden = Not allowed by the user's identity source
+user-password-none = Not set
+user-password-set = Set
+user-password-directory = Checked by the user's directory
+user-email-link = Email password link
+user-show-link = Show password link
 user-certificate-ended = expired
 user-unlink = Unlink { $what }
 user-sessions =
     { $count ->
-        [0] Signed in nowhere
-        [one] Signed in at one place
-       *[other] Signed in at { $count } places
+        [one] 1 active session
+       *[other] { $count } active sessions
     }
-user-last-login = last on { $day }
+user-last-login = Last sign-in on { $day }
 user-applications = Applications
-user-access-since = allowed on { $day }
-user-application-own = looks after it
-user-revoke-access = Withdraw access of { $application }
+user-access-since = Access granted on { $day }
+user-application-own = Owner
+user-revoke-access = Revoke access of { $application }
+user-emails = Emails sent
+user-emails-none = No recent emails.
 user-attributes = Attributes
 user-labels = Labels
 user-remove-note = Remove { $name }
 user-account = Account
-user-ends = The last day is { $day }
-user-aup-signed = Rules of use signed on { $day }
+user-ends = Expires on { $day }
+user-no-expiry = No expiry date
+user-aup-signed = Accepted on { $day }
 user-aup-former = an earlier version
-user-aup-unsigned = Rules of use not signed
+user-aup-unsigned = Not accepted
 user-ask-again = Ask to sign again
-user-sign-for = Note as signed
-user-delete = Delete the account
-user-erase = Erase all data
-user-more = Add something
-user-more-hint = Roles, certificates, keys, other logins, attributes, labels
-user-give-role = Give a role
+user-sign-for = Record signature
+user-danger = Danger zone
+user-suspend = Suspend account
+user-suspend-hint = Blocks sign-in and revokes all tokens. You can resume the account later.
+user-delete = Delete account
+user-delete-button = Delete
+user-delete-hint = Removes the account and its memberships. This can't be undone.
+user-erase = Erase personal data
+user-erase-button = Erase
+user-erase-hint = Deletes the account, and also removes the user from the audit log.
+user-more = More
+user-give-role = Grant role
 user-add-certificate = Add a certificate
 user-add-key = Add an SSH key
-user-add-login = Link another login
+user-add-login = Link an external account
 user-set-attribute = Set an attribute
 user-set-label = Set a label
-user-history = What happened with this account
+user-history = View audit log
 
 # Forms and confirmation prompts on the user detail page.
 user-add = Add
-user-give = Give
-user-revoke = Withdraw
+user-give = Grant
+user-revoke = Revoke
 user-unlink-it = Unlink
 user-ask-end-access = Sign { $name } out everywhere?
-user-ask-revoke = Withdraw this application's access to the account of { $name }?
-user-ask-certificate = A certificate of { $name }
-user-ask-key = An SSH key of { $name }
-user-ask-login = Another login of { $name }
+user-ask-revoke = Revoke this application's access to the account of { $name }?
+user-ask-certificate = Add a certificate for { $name }
+user-ask-key = Add an SSH key for { $name }
+user-ask-login = Link an external account to { $name }
 user-ask-unlink = Unlink this from the account of { $name }?
-user-ask-role = Which role does { $name } get?
-user-ask-revoke-role = Withdraw this role of { $name }?
-user-ask-sign-again = Ask { $name } to sign the rules of use again?
-user-ask-sign-for = Has { $name } signed the rules of use elsewhere?
-user-ask-attribute = An attribute of { $name }
-user-ask-label = A label of { $name }
+user-ask-role = Grant an admin role to { $name }
+user-ask-revoke-role = Revoke this role of { $name }?
+user-ask-sign-again = Ask { $name } to sign the acceptable use policy again?
+user-ask-sign-for = Has { $name } signed the acceptable use policy elsewhere?
+user-ask-attribute = Set an attribute of { $name }
+user-ask-label = Set a label of { $name }
 user-ask-delete = Delete the account of { $name }?
-user-ask-erase = Erase all that is known of { $name }?
+user-ask-erase = Erase all personal data of { $name }?
 user-means-end-access = Applications lose their access, too. The password stays.
 user-means-revoke = It asks for access at the next sign-in.
 user-means-unlink = Signing in with it is not possible any more.
 user-means-revoke-role = This signs them out everywhere.
-user-means-sign-again = Until then, the account gets nothing new.
+user-means-sign-again = Until then, they get no new sessions or tokens.
 user-means-attribute = Applications may see it.
-user-means-delete = There is no way back. The history goes on naming the account.
-user-means-erase = There is no way back. Names, addresses and all else that was held here go, also from the history and from mails that wait. Nobody else gets the user name.
+user-means-delete = This can't be undone. The audit log keeps the account's events.
+user-means-erase = This can't be undone. Names, addresses and all other personal data are removed, also from the audit log and from queued emails. The user name can't be reused.
 user-loses-groups =
     { $count ->
         [one] 1 group loses a member.
@@ -254,8 +292,8 @@ user-loses-groups =
     }
 user-loses-identities =
     { $count ->
-        [one] 1 certificate, key or login goes.
-       *[other] { $count } certificates, keys and logins go.
+        [one] 1 certificate, key or linked account is removed.
+       *[other] { $count } certificates, keys and linked accounts are removed.
     }
 user-loses-own =
     { $count ->
@@ -263,70 +301,71 @@ user-loses-own =
        *[other] { $count } applications lose an owner.
     }
 user-certificate = Certificate
-user-certificate-hint = Its text, which begins with -----BEGIN CERTIFICATE-----
-user-names-hint = Without the text, its two names are enough.
+user-certificate-hint = In PEM format, beginning with -----BEGIN CERTIFICATE-----
+user-names-hint = If you don't have the certificate, enter its subject and issuer.
 user-key = Public key
 user-key-hint = One line, as in id_ed25519.pub
-user-login-kind = What kind of login is it?
+user-login-kind = Protocol
 user-login-issuer = Issuer
-user-login-issuer-hint = The address of the provider, or its entity id.
+user-login-issuer-hint = The provider's issuer URL or entity ID.
 user-login-subject = Subject
-user-login-subject-hint = How the provider names this person.
+user-login-subject-hint = The user's identifier at the provider.
 user-role = Role
-user-role-group = Group, for a manager
+user-role-group = Group, for a group manager
 user-role-until = Last day
-user-role-until-hint = As 2027-01-31. Leave it empty if the role does not end.
+user-role-until-hint = Leave empty for a permanent role.
 user-signed-on = Signed on
-user-signed-on-hint = As 2027-01-31. Leave it empty for today.
+user-signed-on-hint = Leave empty for today.
 user-note-name = Name
 user-note-value = Value
-user-label-hint = As site, or with a prefix: example.org/site
+user-label-hint = For example site, or with a prefix: example.org/site
 
 # Results of actions on a user.
-user-done-profile = The details are saved.
-user-done-added = It belongs to the account now.
-user-done-unlinked = It is unlinked.
-user-done-role = The role is given.
-user-done-role-revoked = The role is withdrawn.
-user-done-end-access = All sessions and tokens are ended.
-user-done-ask-again = The rules of use are to be signed again.
-user-done-sign-for = The signature is noted.
-user-done-note = This is saved.
+user-done-profile = The profile was saved.
+user-done-added = Added to the account.
+user-done-unlinked = Unlinked from the account.
+user-done-role = The role was granted.
+user-done-role-revoked = The role was revoked.
+user-done-end-access = All sessions and tokens were revoked.
+user-done-ask-again = The acceptable use policy must be signed again.
+user-done-sign-for = The signature was recorded.
+user-done-note = The change was saved.
 user-done-emailed = A link for a new password was sent to { $address }.
 user-done-delete = The account of { $name } is deleted.
-user-done-erase = { $name } is erased. The last traces go within minutes.
+user-done-erase = { $name } is erased. The remaining data is removed within minutes.
 user-not-taken = Another account has this already.
-user-not-erased = This belonged to somebody who was erased. An operator can give it back.
-user-not-last = The organisation would be without an administrator. Make another one first.
-user-not-held = The role is held for ever. Withdraw it before you give it for a time.
+user-not-erased = This belonged to an erased user. An operator can readmit them.
+user-not-last = The organisation would be without an administrator. Appoint another one first.
+user-not-held = The user has this role permanently. Revoke it before granting it with an expiry date.
 user-not-yet = This is not possible yet: the organisation's servers are being upgraded.
-user-not-active = The account is suspended or has ended, so no link would work.
-user-not-emailed = No mail can be sent. Show a link instead, and pass it on.
-user-not-ruled = There are no rules of use.
-user-not-possible = This does not fit here. Please check it.
-user-name-taken = Somebody has this user name.
-user-email-taken = Somebody has this address.
+user-not-active = The account is suspended or has expired, so no link would work.
+user-not-emailed = The email can't be sent. Show the link instead, and pass it on.
+user-not-ruled = There is no acceptable use policy.
+user-not-possible = This value is not valid. Please check it.
+user-name-taken = Another user has this user name.
+user-email-taken = Another user has this email address.
 
-user-link-copy = Copy the link
-user-link-title = A link for { $name }
-user-link-text = Whoever opens it chooses the password of this account. It works once, until { $until }, and is shown only now.
+user-link-title = Password link for { $name }
+user-link-label = Password link
+user-link-text = Anyone with this link can set the account's password. It works once, until { $until }, and is shown only now.
 user-link-done = Done
 
 # The profile form.
 user-details = More details
-user-shown-name = Name to show
+user-shown-name = Display name
 user-language = Language
-user-external-id = Id elsewhere
-user-program = This is the account of a program
+user-external-id = External ID
+user-program = Service account
 
 # The form for creating a user.
-user-new-submit = Create the account
-user-new-user-name-hint = Leave it empty to take it from the address.
-user-new-need-user-name = The address makes no user name. Please choose one.
-user-new-link = How does the link for the first password get there?
-user-new-email = By mail
-user-new-show = You pass it on
-user-new-show-hint = it is shown next, and works for an hour
-user-new-created = The account is there.
-user-new-emailed = The account is there. The link for a password was sent to { $address }.
-user-new-not-emailed = The account is there, but no mail could be sent. Show a link instead, and pass it on.
+user-new-submit = Create user
+user-new-lead = The user chooses their own password through a link.
+user-new-user-name-hint = Leave empty to derive it from the email address.
+user-new-need-user-name = No user name can be derived from this email address. Please enter one.
+user-new-link = Password link
+user-new-email = Send by email
+user-new-show = Show it to me
+user-new-show-hint = You pass it on. It is valid for an hour.
+user-new-created = The user was created.
+user-new-emailed = The user was created. The link for a password was sent to { $address }.
+user-new-not-emailed = The user was created, but the email could not be sent. Show the link instead, and pass it on.

@@ -35,5 +35,4 @@ client-form-secret-once = Copiez le secret maintenant : il n’est affiché qu
 client-form-id = ID client
 client-form-secret = Secret client
 client-form-issuer = URL de l’émetteur
-client-form-copied = Copié.
 client-form-done = Terminé

@@ -88,7 +88,6 @@ source-delete-text = Plus personne ne s’y connecte. Ses groupes restent.
 source-deleted = { $name } est supprimée.
 source-has-users = Des personnes en dépendent, elle reste donc. Mettez-la hors service dans ses réglages, ou faites-les déplacer par un opérateur.
 source-unconfirmed = La source d’identité ne connaît plus cette personne, ou celle-ci doit s’y reconnecter.
-source-suspended-there = Compte suspendu par sa source d’identité depuis le { $day }. Cela ne peut être levé que là.
 source-owned = Cela provient de la source d’identité de la personne : modifiez-le là.
 source-membership = L’appartenance de { $name } provient de sa source d’identité : modifiez-la là.
 

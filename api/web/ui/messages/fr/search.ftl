@@ -1,7 +1,9 @@
 # The search box in the page header, and its results.
-search-title = Chercher
-search-text = Nom, adresse ou groupe
-search-none = Rien de ce que vous pouvez voir n’a ces mots dans son nom.
+search-title = Recherche
+search-text = Utilisateur, groupe ou application
+search-none = Aucun résultat.
+search-empty = Trouver des utilisateurs, groupes et applications
+search-hint = Saisissez une partie d’un nom, d’un e-mail ou d’un ID client. La casse et les accents sont ignorés.
 search-groups =
     { $count ->
         [one] { $number } groupe
@@ -12,6 +14,6 @@ search-applications =
         [one] { $number } application
        *[other] { $number } applications
     }
-search-all-users = Afficher toutes ces personnes
-search-all-groups = Afficher tous ces groupes
-search-all-applications = Afficher toutes ces applications
+search-all-users = Tous ces utilisateurs
+search-all-groups = Tous ces groupes
+search-all-applications = Toutes ces applications

@@ -1,73 +1,94 @@
 # The user list and bulk actions.
-users-title = Personnes
-users-new = Ajouter une personne
-users-search = Nom, nom d’utilisateur, adresse ou certificat
+users-title = Utilisateurs
+users-lead = Tous les comptes de cette organisation.
+users-new = Ajouter un utilisateur
+users-import = Importer
+users-invite = Inviter des utilisateurs
+users-cancel = Annuler
+users-search = Nom, e-mail ou certificat
 users-search-names = Nom ou nom d’utilisateur
-users-filter = Quelles personnes
+users-filter = Catégories d’utilisateurs
+users-only-expired = Expirés
 users-only-all = Toutes
 users-only-suspended = Suspendues
-users-only-role = Avec un rôle
-users-only-ending = Fin prochaine
+users-only-role = Rôles d’administration
+users-only-ending = Expirent bientôt
 # Parts of the result summary, joined by commas: "12 people, suspended, with “vogt”".
 users-count =
     { $count ->
-        [0] Personne
-        [one] { $number } personne
-       *[other] { $number } personnes
+        [0] Aucun utilisateur
+        [one] { $number } utilisateur
+       *[other] { $number } utilisateurs
     }
-users-count-many = Plus de { $number } personnes
+users-count-many = Plus de { $number } utilisateurs
 users-count-suspended = compte suspendu
-users-count-role = avec un rôle
+users-count-role = avec un rôle d’administration
+users-count-expired = compte expiré
 users-count-ending = fin du compte d’ici deux semaines
 users-count-search = avec « { $search } »
 users-order = Ordre
-users-by-name = Par nom
+users-by-name = Par nom de famille
+users-by-expiry = Par date d’expiration
+users-empty = Aucun utilisateur correspondant
+users-empty-hint = Essayez un texte plus court ou une autre catégorie.
+users-method = Connexion par
+users-last-sign-in = Dernière connexion
+users-never = Jamais
+users-just-now = À l’instant
+users-ago = il y a { $duration }
+users-status = État
+users-status-active = Actif
+users-status-suspended = Suspendu
+users-status-expired = Expiré
+users-status-expiring = Expire dans { $duration }
+users-status-grace = Délai de grâce
+users-status-unconfirmed = Non confirmé
+users-status-delayed = Bloqué temporairement
+users-status-aup = Charte non acceptée
+users-status-action = Action requise
+users-status-no-method = Non configuré
 users-by-user-name = Par nom d’utilisateur
 users-by-newest = Les plus récentes d’abord
-users-since = Membre depuis le
-users-note-suspended = compte suspendu
-users-note-ended = compte terminé le { $day }
-users-note-ends = jusqu’au { $day }
 
-users-choose = Sélectionner plusieurs personnes
-users-choose-end = Retour à la liste
 users-pick = Sélectionner { $name }
-users-all = Tous les résultats : { $users }
+users-select = Sélectionner
+users-selected = Utilisateurs sélectionnés
+users-all = Appliquer à tous les résultats : { $users }
 users-suspend = Suspendre
 users-resume = Réactiver
 users-join = Ajouter à un groupe
 users-leave = Retirer d’un groupe
-users-end = Fixer un dernier jour
+users-end = Définir l’expiration
 
 users-ask-suspend-one = Suspendre { $name } ?
 users-ask-suspend =
     { $count ->
-        [one] Suspendre { $number } personne ?
-       *[other] Suspendre { $number } personnes ?
+        [one] Suspendre { $number } utilisateur ?
+       *[other] Suspendre { $number } utilisateurs ?
     }
 users-ask-resume-one = Réactiver { $name } ?
 users-ask-resume =
     { $count ->
-        [one] Réactiver { $number } personne ?
-       *[other] Réactiver { $number } personnes ?
+        [one] Réactiver { $number } utilisateur ?
+       *[other] Réactiver { $number } utilisateurs ?
     }
 users-ask-join-one = À quel groupe ajouter { $name } ?
 users-ask-join =
     { $count ->
-        [one] À quel groupe ajouter { $number } personne ?
-       *[other] À quel groupe ajouter { $number } personnes ?
+        [one] À quel groupe ajouter { $number } utilisateur ?
+       *[other] À quel groupe ajouter { $number } utilisateurs ?
     }
 users-ask-leave-one = Retirer { $name } d’un groupe ?
 users-ask-leave =
     { $count ->
-        [one] Retirer { $number } personne d’un groupe ?
-       *[other] Retirer { $number } personnes d’un groupe ?
+        [one] Retirer { $number } utilisateur d’un groupe ?
+       *[other] Retirer { $number } utilisateurs d’un groupe ?
     }
 users-ask-end-one = Quel est le dernier jour pour { $name } ?
 users-ask-end =
     { $count ->
-        [one] Quel est le dernier jour pour { $number } personne ?
-       *[other] Quel est le dernier jour pour { $number } personnes ?
+        [one] Quel est le dernier jour pour { $number } utilisateur ?
+       *[other] Quel est le dernier jour pour { $number } utilisateurs ?
     }
 users-ask-these = Il s’agit de : { $names }.
 users-ask-all = Cela concerne tous les résultats de la liste : { $users }.
@@ -89,7 +110,8 @@ users-ask-resume-means = La connexion redevient possible. Ce qui a été fermé 
 users-ask-end-means = Après ce jour, la connexion ne sera plus possible.
 users-group = Groupe
 users-last-day = Dernier jour
-users-last-day-hint = Au format 2027-01-31. Laissez vide s’il n’y en a pas.
+users-last-day-hint = Laissez vide si le compte n’expire pas.
+users-unknown-group = Aucun groupe ne porte ce nom. Choisissez l’un des résultats.
 users-need-group = Choisissez un groupe.
 
 users-done-suspend-one = { $name } : compte suspendu.
@@ -101,30 +123,30 @@ users-done-suspend =
 users-done-resume-one = { $name } peut de nouveau se connecter.
 users-done-resume =
     { $count ->
-        [one] { $number } personne peut de nouveau se connecter.
-       *[other] { $number } personnes peuvent de nouveau se connecter.
+        [one] { $number } utilisateur peut de nouveau se connecter.
+       *[other] { $number } utilisateurs peuvent de nouveau se connecter.
     }
 users-done-join-one = { $name } est dans le groupe.
 users-done-join =
     { $count ->
-        [one] { $number } personne a rejoint le groupe.
-       *[other] { $number } personnes ont rejoint le groupe.
+        [one] { $number } utilisateur a rejoint le groupe.
+       *[other] { $number } utilisateurs ont rejoint le groupe.
     }
 users-done-leave-one = { $name } a quitté le groupe.
 users-done-leave =
     { $count ->
-        [one] { $number } personne a quitté le groupe.
-       *[other] { $number } personnes ont quitté le groupe.
+        [one] { $number } utilisateur a quitté le groupe.
+       *[other] { $number } utilisateurs ont quitté le groupe.
     }
 users-done-end-one = { $name } : le dernier jour est modifié.
 users-done-end =
     { $count ->
-        [one] Le dernier jour est modifié pour { $number } personne.
-       *[other] Le dernier jour est modifié pour { $number } personnes.
+        [one] Le dernier jour est modifié pour { $number } utilisateur.
+       *[other] Le dernier jour est modifié pour { $number } utilisateurs.
     }
 users-was-so = C’était déjà le cas partout.
 users-back = Tout est comme avant.
-users-none-chosen = Aucune personne sélectionnée ; rien n’a été fait.
+users-none-chosen = Aucun utilisateur n’est sélectionné.
 users-none-to-suspend = Il n’y a ici personne que vous puissiez suspendre.
 users-none-to-resume = Aucun compte n’est suspendu ici.
 users-gone = Il n’y a plus personne ici.
@@ -138,22 +160,24 @@ users-not-now = { $name } : cela n’a pas fonctionné. Réessayez.
 users-not-more = Et { $number } de plus.
 users-not-back =
     { $count ->
-        [one] { $count } personne n’a pas pu être rétablie.
-       *[other] { $count } personnes n’ont pas pu être rétablies.
+        [one] Impossible de rétablir { $count } utilisateur.
+       *[other] Impossible de rétablir { $count } utilisateurs.
     }
 
 # The user detail page.
-user-edit = Modifier les informations
-user-suspended = Compte suspendu depuis le { $day }.
-user-ended = Le compte a pris fin le { $day }.
+user-edit = Modifier le profil
+user-facts = Détails
+user-view-all = Tout afficher
+user-suspended = Suspendu depuis le { $day }
+user-ended = Expiré le { $day }
 user-temporary-password = Le mot de passe est provisoire : il faudra en choisir un nouveau à la prochaine connexion.
-user-has-to-sign = La charte d’utilisation sera à signer à la prochaine connexion.
+user-has-to-sign = La charte d’utilisation doit être acceptée. D’ici là, aucun nouveau jeton n’est émis.
 user-needs-factor = Cette personne devra ajouter un second facteur à sa prochaine connexion.
 user-passkeys = { $count ->
     [one] { $count } clé d’accès
    *[other] { $count } clés d’accès
 }
-user-reset-factors = Retirer tous les seconds facteurs
+user-reset-factors = Réinitialiser la MFA
 user-ask-reset-factors = Retirer tous les seconds facteurs de { $name } ?
 user-means-reset-factors = Ses sessions sont fermées, et son mot de passe suffira ensuite pour entrer ou ajouter un nouveau facteur. Vérifiez que la demande vient bien de cette personne : rappelez-la.
 user-done-reset-factors = Les seconds facteurs sont retirés.
@@ -164,61 +188,75 @@ user-groups-none = Dans aucun groupe.
 user-group-from = à partir du { $day }
 user-group-until = jusqu’au { $day }
 user-leave = Retirer du groupe { $group }
-user-roles = Rôles
+user-roles = Rôles d’administration
+user-roles-none = Aucun rôle d’administration.
+user-app-roles = Rôles applicatifs
+user-app-roles-none = Aucun. Les rôles s’attribuent sur la page de chaque application.
 user-role-reader = Lecture
-user-role-reader-gives = voit tout, ne modifie rien
+user-role-reader-gives = Voit tout sauf le journal d’audit
 user-role-auditor = Audit
-user-role-auditor-gives = voit tout, historique compris
-user-role-user-administrator = Administration des personnes
-user-role-user-administrator-gives = gère les personnes et les groupes
-user-role-applications = Administration des applications
-user-role-applications-gives = gère les applications
+user-role-auditor-gives = Voit tout, y compris le journal d’audit
+user-role-user-administrator = Gestion des utilisateurs
+user-role-user-administrator-gives = Gère les utilisateurs et les groupes
+user-role-applications = Gestion des applications
+user-role-applications-gives = Gère les applications
 user-role-administrator = Administration
-user-role-administrator-gives = peut tout faire ici
+user-role-administrator-gives = A toutes les autorisations
 user-role-managing = Responsable d’un groupe
-user-role-manager-gives = gère le groupe et ses sous-groupes
+user-role-manager-gives = Gère un groupe et ses sous-groupes
 user-role-manager = Responsable du groupe { $group }
 user-role-by = par le groupe { $group }
+user-role-included = inclus dans { $role }
 user-revoke-role = Retirer : { $role }
-user-signing-in = Connexion
-user-password-forbidden = aucun : connexion par un autre service
-user-password-none = pas encore défini
-user-email-link = Envoyer un lien pour en choisir un nouveau
-user-show-link = Afficher un lien à transmettre
+user-signing-in = Méthodes de connexion
+user-password-forbidden = Interdit par la source d’identité
+user-password-none = Non défini
+user-password-set = Défini
+user-password-directory = Vérifié par l’annuaire
+user-email-link = Envoyer un lien
+user-show-link = Afficher un lien
 user-certificate-ended = expiré
 user-unlink = Dissocier { $what }
 user-sessions =
     { $count ->
-        [0] Aucune session ouverte
-        [1] Une session ouverte
-       *[other] { $count } sessions ouvertes
+        [one] { $count } session active
+       *[other] { $count } sessions actives
     }
-user-last-login = dernière connexion le { $day }
+user-last-login = Dernière connexion le { $day }
 user-applications = Applications
 user-access-since = autorisée le { $day }
 user-application-own = en est responsable
 user-revoke-access = Retirer l’accès à { $application }
+user-emails = E-mails envoyés
+user-emails-none = Aucun e-mail récent.
 user-attributes = Attributs
 user-labels = Étiquettes
 user-remove-note = Retirer { $name }
 user-account = Compte
-user-ends = Dernier jour : { $day }
-user-aup-signed = Charte d’utilisation signée le { $day }
+user-ends = Expire le { $day }
+user-no-expiry = Sans date d’expiration
+user-aup-signed = Acceptée le { $day }
 user-aup-former = une version antérieure
-user-aup-unsigned = Charte d’utilisation non signée
+user-aup-unsigned = Non acceptée
 user-ask-again = Faire signer de nouveau
 user-sign-for = Noter comme signée
+user-danger = Zone de danger
+user-suspend = Suspendre le compte
+user-suspend-hint = Bloque la connexion et révoque tous les jetons. Vous pourrez réactiver le compte.
 user-delete = Supprimer le compte
-user-erase = Effacer toutes les données
-user-more = Ajouter
-user-more-hint = Rôles, certificats, clés, autres identités, attributs, étiquettes
+user-delete-button = Supprimer
+user-delete-hint = Supprime définitivement le compte et ses appartenances.
+user-erase = Effacer les données personnelles
+user-erase-button = Effacer
+user-erase-hint = Supprime le compte et retire aussi l’utilisateur du journal d’audit.
+user-more = Plus
 user-give-role = Donner un rôle
 user-add-certificate = Ajouter un certificat
 user-add-key = Ajouter une clé SSH
-user-add-login = Associer une autre identité
+user-add-login = Lier un compte externe
 user-set-attribute = Définir un attribut
 user-set-label = Définir une étiquette
-user-history = Historique de ce compte
+user-history = Voir le journal d’audit
 
 # Forms and confirmation prompts on the user detail page.
 user-add = Ajouter
@@ -245,8 +283,8 @@ user-means-unlink = Il ne sera plus possible de se connecter par ce moyen.
 user-means-revoke-role = Toutes ses sessions seront fermées.
 user-means-sign-again = D’ici là, le compte n’obtient rien de nouveau.
 user-means-attribute = Les applications peuvent le voir.
-user-means-delete = C’est définitif. L’historique continuera de mentionner le compte.
-user-means-erase = C’est définitif. Noms, adresses et toutes les autres données conservées ici disparaissent, y compris de l’historique et des messages en attente. Le nom d’utilisateur ne sera attribué à personne d’autre.
+user-means-delete = C’est définitif. Le journal d’audit continuera de mentionner le compte.
+user-means-erase = C’est définitif. Noms, adresses et toutes les autres données conservées ici disparaissent, y compris du journal d’audit et des messages en attente. Le nom d’utilisateur ne sera attribué à personne d’autre.
 user-loses-groups =
     { $count ->
         [one] { $count } groupe perd un membre.
@@ -267,7 +305,7 @@ user-certificate-hint = Son texte, qui commence par -----BEGIN CERTIFICATE-----
 user-names-hint = Sans le texte, ses deux noms suffisent.
 user-key = Clé publique
 user-key-hint = Une ligne, comme dans id_ed25519.pub
-user-login-kind = De quel type d’identité s’agit-il ?
+user-login-kind = Protocole
 user-login-issuer = Émetteur
 user-login-issuer-hint = L’adresse du fournisseur, ou son entity ID.
 user-login-subject = Sujet
@@ -275,9 +313,9 @@ user-login-subject-hint = Le nom que le fournisseur donne à cette personne.
 user-role = Rôle
 user-role-group = Groupe, pour un responsable
 user-role-until = Dernier jour
-user-role-until-hint = Au format 2027-01-31. Laissez vide si le rôle n’a pas de fin.
+user-role-until-hint = Laissez vide pour un rôle permanent.
 user-signed-on = Date de signature
-user-signed-on-hint = Au format 2027-01-31. Laissez vide pour aujourd’hui.
+user-signed-on-hint = Laissez vide pour aujourd’hui.
 user-note-name = Nom
 user-note-value = Valeur
 user-label-hint = Par exemple site, ou avec un préfixe : example.org/site
@@ -307,8 +345,8 @@ user-not-possible = Cette valeur ne convient pas ici. Merci de la vérifier.
 user-name-taken = Ce nom d’utilisateur est déjà pris.
 user-email-taken = Quelqu’un a déjà cette adresse.
 
-user-link-copy = Copier le lien
 user-link-title = Un lien pour { $name }
+user-link-label = Lien de mot de passe
 user-link-text = Quiconque l’ouvre choisit le mot de passe de ce compte. Il sert une seule fois, jusqu’au { $until }, et n’est affiché que maintenant.
 user-link-done = Terminé
 
@@ -316,14 +354,15 @@ user-link-done = Terminé
 user-details = Autres informations
 user-shown-name = Nom affiché
 user-language = Langue
-user-external-id = Identifiant externe
-user-program = C’est le compte d’un programme
+user-external-id = ID externe
+user-program = Compte de service
 
 # The form for creating a user.
-user-new-submit = Créer le compte
+user-new-submit = Créer l’utilisateur
+user-new-lead = L’utilisateur choisit son mot de passe grâce à un lien.
 user-new-user-name-hint = Laissez vide pour le tirer de l’adresse.
 user-new-need-user-name = L’adresse ne donne pas de nom d’utilisateur. Merci d’en choisir un.
-user-new-link = Comment transmettre le lien pour le premier mot de passe ?
+user-new-link = Lien de mot de passe
 user-new-email = Par e-mail
 user-new-show = Vous le transmettez
 user-new-show-hint = il s’affiche à l’étape suivante et reste valable une heure

@@ -35,5 +35,4 @@ client-form-secret-once = Copi subito il segreto: viene mostrato solo questa vol
 client-form-id = ID client
 client-form-secret = Segreto client
 client-form-issuer = URL dell’emittente
-client-form-copied = Copiato.
 client-form-done = Fatto

@@ -88,7 +88,6 @@ source-delete-text = Nessuno accederà più tramite essa. I suoi gruppi restano.
 source-deleted = { $name } è stata eliminata.
 source-has-users = Vi appartengono delle persone, quindi resta. Mettila fuori uso nelle impostazioni, o falle spostare da un operatore.
 source-unconfirmed = La fonte di identità non elenca più questa persona, oppure deve accedervi di nuovo.
-source-suspended-there = Account sospeso dalla sua fonte di identità dal { $day }. Solo lì può essere riattivato.
 source-owned = Proviene dalla fonte di identità della persona: modificalo lì.
 source-membership = L’appartenenza di { $name } proviene dalla sua fonte di identità: modificala lì.
 

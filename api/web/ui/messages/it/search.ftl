@@ -1,7 +1,9 @@
 # The search box in the page header, and its results.
-search-title = Cerca
-search-text = Nome, indirizzo o gruppo
-search-none = Nulla di ciò che può vedere ha queste parole nel nome.
+search-title = Ricerca
+search-text = Utente, gruppo o applicazione
+search-none = Nessun risultato.
+search-empty = Trova utenti, gruppi e applicazioni
+search-hint = Inserisca parte di un nome, di un’e-mail o di un ID client. Maiuscole e accenti sono ignorati.
 search-groups =
     { $count ->
         [one] 1 gruppo
@@ -12,6 +14,6 @@ search-applications =
         [one] 1 applicazione
        *[other] { $number } applicazioni
     }
-search-all-users = Mostra tutte queste persone
-search-all-groups = Mostra tutti questi gruppi
-search-all-applications = Mostra tutte queste applicazioni
+search-all-users = Tutti questi utenti
+search-all-groups = Tutti questi gruppi
+search-all-applications = Tutte queste applicazioni

@@ -138,7 +138,7 @@ pub(super) async fn render(request: &AuthenticatedRequest, prompt: BulkPrompt) -
     let mut paragraphs: Vec<Safe<String>> = prompt.progress.iter().map(|line| plain(line)).collect();
     if !prompt.progress.is_empty() {
         paragraphs.push(plain(&lang.text("users-ask-left")));
-    } else if request.form().has(CONFIRMATION_FIELD) && prompt.errors.is_empty() {
+    } else if request.form().has(CONFIRMATION_FIELD) && prompt.errors.is_empty() && !request.is_redisplay() {
         paragraphs.push(plain(&lang.text("users-ask-changed")));
     }
     paragraphs.extend(describe_selection(lang, &prompt));
@@ -159,6 +159,7 @@ pub(super) async fn render(request: &AuthenticatedRequest, prompt: BulkPrompt) -
         inputs: prompt.inputs,
         errors: prompt.errors,
         submit: lang.text(label_key(prompt.kind)),
+        is_destructive: prompt.kind == BulkActionKind::Suspend,
         action: "/people".to_owned(),
         fields,
         confirmation_value: prompt.targets.confirmation_token(prompt.kind),

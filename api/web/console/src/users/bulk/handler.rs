@@ -26,15 +26,13 @@ use super::actions::{BulkAction, BulkActionKind};
 use super::apply_to_all::{apply_to_all, undo_memberships};
 use super::confirm::{self, BulkPrompt};
 use super::{ARGUMENT_FIELD, RETURN_TO_USER_FIELD, USER_IDS_FIELD};
-use crate::groups::picker::{self, GroupScope, GroupSelection};
 use crate::users::filter::UserFilter;
+use crate::users::group_input;
 
 /// The prefix of the checkbox names, which is followed by the user ID.
 const USER_PREFIX: &str = "person-";
-/// The form field that selects a group.
-pub(super) const GROUP: &str = "group";
 /// The form field for a date.
-pub(super) const DAY: &str = "day";
+pub(crate) const DAY: &str = "day";
 /// Users are listed by name if there are at most this many.
 pub(super) const MAX_LISTED_NAMES: usize = 10;
 /// The maximum number of characters of a name in a list.
@@ -112,7 +110,7 @@ impl BulkTargets {
 }
 
 /// Computes the value for [`BulkTargets::confirmation_token`].
-pub(super) fn confirmation_token(kind: BulkActionKind, ids: &[ResourceId]) -> String {
+pub(crate) fn confirmation_token(kind: BulkActionKind, ids: &[ResourceId]) -> String {
     let sum = ids.iter().fold(0_u128, |sum, id| sum.wrapping_add(u128::from_be_bytes(*id)));
     format!("{} {} {sum:x}", kind.name(), ids.len())
 }
@@ -179,11 +177,7 @@ async fn parse_action(
             Err(FormErrors::empty())
         }
         BulkActionKind::AddToGroup | BulkActionKind::RemoveFromGroup => {
-            match picker::parse_selection(request, GROUP, &GroupScope::managed(request).await?).await? {
-                GroupSelection::Group { id, .. } => Ok(with_group(id)),
-                GroupSelection::Empty => Err(FormErrors::single(GROUP, lang.text("users-need-group"))),
-                GroupSelection::Unknown => Err(FormErrors::single(GROUP, lang.text("tree-unknown"))),
-            }
+            group_input::parse(request).await?.map(with_group)
         }
         BulkActionKind::SetExpiry => match trim(form.get(DAY).unwrap_or_default()) {
             "" => Ok(BulkAction::SetExpiry(0)),
@@ -199,13 +193,14 @@ async fn build_inputs(request: &AuthenticatedRequest, kind: BulkActionKind) -> R
     let lang = request.lang();
     match kind {
         BulkActionKind::AddToGroup | BulkActionKind::RemoveFromGroup => {
-            let field = FormInput::single_line(GROUP, lang.text("users-group"), "off");
-            picker::build_inputs(request, field, &GroupScope::managed(request).await?).await
+            Ok(vec![group_input::build(request, "users-group").await?])
         }
         BulkActionKind::SetExpiry => {
             let field = FormInput::single_line(DAY, lang.text("users-last-day"), "off");
             let hint = lang.text("users-last-day-hint");
-            Ok(vec![FormInput { hint, required: false, max_length: 32, ..field }.with_submitted(request.form())])
+            Ok(vec![
+                FormInput { hint, required: false, max_length: 32, ..field }.into_date().with_submitted(request.form()),
+            ])
         }
         BulkActionKind::Suspend | BulkActionKind::Resume => Ok(Vec::new()),
     }

@@ -7,7 +7,7 @@ mod handler;
 
 pub(super) use actions::BulkActionKind;
 pub(super) use confirm::label_key;
-pub(super) use handler::submit;
+pub(super) use handler::{DAY, confirmation_token, submit};
 
 /// The form field with the comma-separated IDs of the selected users.
 pub(super) const USER_IDS_FIELD: &str = "people";

@@ -1,21 +1,22 @@
 //! The account sections of a user's page: expiry, AUP signature, attributes and labels, and suspension and deletion.
 
-use raft_store_core::{AbortError, StoredRecord, View};
+use raft_store_core::{AbortError, Read as _, StoredRecord, View};
 use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
 use woad_identity::lifecycle::aup;
-use woad_identity::users::user::{UserStatus, Users};
+use woad_identity::users::user::{User, UserStatus, Users};
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::time_format;
+use woad_ui::i18n::Lang;
+use woad_ui::{expiry_date, time_format};
 
 use super::action::UserAction;
 use super::is_allowed;
 use super::section::{SectionButton, SectionRow, UserSection};
-use crate::users::bulk::BulkActionKind;
+use crate::users::bulk::{BulkActionKind, DAY};
 
 /// Builds the row for the user's AUP signature. Returns `None` if the realm has no AUP or the account is a service
 /// account.
-pub(super) fn aup_row(
+fn aup_row(
     request: &AuthenticatedRequest,
     view: &View<'_>,
     user: &StoredRecord<Users>,
@@ -27,7 +28,6 @@ pub(super) fn aup_row(
     };
     let signed = aup::signed_ms(&user.row);
     let is_current = signed.is_some_and(|signed_ms| aup.terms.is_current_version(signed_ms));
-    let format_day = |timestamp_ms| time_format::format_date(lang, timestamp_ms).text;
     let button = |step, key: &str| SectionButton::user_action(lang.text(key), id, step, &[]);
     let mut buttons = Vec::new();
     if request.has_permission(view, Permission::Administer)? {
@@ -36,13 +36,11 @@ pub(super) fn aup_row(
     }
     let outdated = signed.filter(|_| !is_current).map(|_| lang.text("user-aup-former"));
     Ok(Some(SectionRow {
-        label: signed.map_or_else(
-            || lang.text("user-aup-unsigned"),
-            |signed_ms| lang.with("user-aup-signed", "day", format_day(signed_ms)),
-        ),
-        href: None,
-        details: outdated.into_iter().collect(),
+        label: lang.text("user-check-aup"),
+        icon: Some("book"),
+        details: [describe_signature(lang, &user.row)].into_iter().chain(outdated).collect(),
         buttons,
+        ..SectionRow::default()
     }))
 }
 
@@ -58,9 +56,8 @@ pub(super) fn attribute_sections(
     let build_row = |(name, value): (String, &str), step| {
         let text = lang.with("user-remove-note", "name", name.as_str());
         let remove = || SectionButton::user_action(text, id, step, &[("name", &name)]);
-        let buttons = is_administrator.then(remove).into_iter().collect();
         let details = Some(value.to_owned()).filter(|value| !value.is_empty()).into_iter().collect();
-        SectionRow { buttons, details, href: None, label: name }
+        SectionRow { remove: is_administrator.then(remove), details, label: name, ..SectionRow::default() }
     };
     let attributes = user
         .row
@@ -93,7 +90,6 @@ pub(super) fn extra_buttons(
     let can_link = is_allowed(request, view, Permission::ManageLinks(id))?;
     let can_link_certificate = is_allowed(request, view, Permission::LinkCertificate(id))?;
     let buttons = [
-        (is_administrator, UserAction::GrantRole, "user-give-role"),
         (can_link_certificate, UserAction::AddCertificate, "user-add-certificate"),
         (can_link, UserAction::AddKey, "user-add-key"),
         (can_edit, UserAction::LinkAccount, "user-add-login"),
@@ -104,37 +100,74 @@ pub(super) fn extra_buttons(
     Ok(buttons.map(|(_, step, key)| SectionButton::user_action(lang.text(key), id, step, &[])).collect())
 }
 
-/// Builds the section with the account's expiry and the buttons that suspend, delete or erase it.
+/// Describes when a user signed the AUP.
+pub(super) fn describe_signature(lang: Lang, user: &User) -> String {
+    aup::signed_ms(user).map_or_else(
+        || lang.text("user-aup-unsigned"),
+        |signed_ms| lang.with("user-aup-signed", "day", time_format::format_date(lang, signed_ms).text),
+    )
+}
+
+/// Describes an account's end time.
+pub(super) fn describe_expiry(lang: Lang, user: &User, now_ms: u64) -> String {
+    if user.end_time_ms == 0 {
+        return lang.text("user-no-expiry");
+    }
+    let key = if user.end_time_ms <= now_ms { "user-ended" } else { "user-ends" };
+    lang.with(key, "day", time_format::format_expiry_date(lang, user.end_time_ms).text)
+}
+
+/// Builds the button that asks for a new end time, starting from the current one.
+pub(super) fn expiry_button(lang: Lang, user: &StoredRecord<Users>) -> SectionButton {
+    SectionButton::bulk_action(lang.text("users-end"), user.id(), BulkActionKind::SetExpiry, "")
+        .with_field(DAY, expiry_date::format_last_day(user.row.end_time_ms))
+}
+
+/// Builds the section with the account's expiry and AUP signature.
 pub(super) fn account_section(
     request: &AuthenticatedRequest,
     view: &View<'_>,
     user: &StoredRecord<Users>,
-    aup: Option<SectionRow>,
+) -> Result<UserSection, AbortError> {
+    let lang = request.lang();
+    let can_set_expiry = is_allowed(request, view, Permission::SetExpiry(user.id()))?;
+    let mut rows = vec![SectionRow {
+        label: describe_expiry(lang, &user.row, view.now().0),
+        icon: Some("cal"),
+        buttons: can_set_expiry.then(|| expiry_button(lang, user)).into_iter().collect(),
+        ..SectionRow::default()
+    }];
+    rows.extend(aup_row(request, view, user)?);
+    Ok(UserSection::new(lang, "account", "user-account", rows))
+}
+
+/// Builds the section with the buttons that suspend, delete or erase the account.
+pub(super) fn danger_section(
+    request: &AuthenticatedRequest,
+    view: &View<'_>,
+    user: &StoredRecord<Users>,
 ) -> Result<UserSection, AbortError> {
     let lang = request.lang();
     let id = user.id();
-    let row = &user.row;
-    let can_edit = is_allowed(request, view, Permission::UpdateUser(id))?;
-    let ends = (row.end_time_ms != 0).then(|| time_format::format_expiry_date(lang, row.end_time_ms).text);
-    let ends = ends.map(|day| SectionRow { label: lang.with("user-ends", "day", day), ..SectionRow::default() });
-    let mut section = UserSection::new(lang, "account", "user-account", ends.into_iter().chain(aup).collect());
-    if is_allowed(request, view, Permission::SetExpiry(id))? {
-        section.buttons.push(SectionButton::bulk_action(lang.text("users-end"), id, BulkActionKind::SetExpiry, ""));
-    }
+    let build_row = |title_key: &str, hint_key: &str, button: SectionButton| SectionRow {
+        label: lang.text(title_key),
+        details: vec![lang.text(hint_key)],
+        buttons: vec![SectionButton { text: format!("{}…", button.text), ..button }],
+        ..SectionRow::default()
+    };
+    let mut rows = Vec::new();
     // Users cannot lock themselves out here.
-    if can_edit && id != request.user_id() {
-        if row.status()? != UserStatus::Suspended {
-            section.buttons.push(SectionButton::bulk_action(
-                lang.text("users-suspend"),
-                id,
-                BulkActionKind::Suspend,
-                "",
-            ));
+    if id != request.user_id() && is_allowed(request, view, Permission::UpdateUser(id))? {
+        if user.row.status()? != UserStatus::Suspended {
+            let button = SectionButton::bulk_action(lang.text("users-suspend"), id, BulkActionKind::Suspend, "");
+            rows.push(build_row("user-suspend", "user-suspend-hint", button.with_class("danger")));
         }
-        section.buttons.push(SectionButton::user_action(lang.text("user-delete"), id, UserAction::Delete, &[]));
+        let button = SectionButton::user_action(lang.text("user-delete-button"), id, UserAction::Delete, &[]);
+        rows.push(build_row("user-delete", "user-delete-hint", button.with_class("danger")));
         if request.has_permission(view, Permission::Administer)? {
-            section.buttons.push(SectionButton::user_action(lang.text("user-erase"), id, UserAction::Erase, &[]));
+            let button = SectionButton::user_action(lang.text("user-erase-button"), id, UserAction::Erase, &[]);
+            rows.push(build_row("user-erase", "user-erase-hint", button.with_class("danger primary")));
         }
     }
-    Ok(section)
+    Ok(UserSection::new(lang, "danger-zone", "user-danger", rows))
 }

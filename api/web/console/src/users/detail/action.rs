@@ -60,3 +60,21 @@ user_actions! {
     Delete "delete",
     Erase "erase",
 }
+
+impl UserAction {
+    /// Returns whether the action deletes or revokes something.
+    pub(super) const fn is_destructive(self) -> bool {
+        matches!(
+            self,
+            Self::ResetFactors
+                | Self::SignOutEverywhere
+                | Self::RevokeConsent
+                | Self::RemoveCertificate
+                | Self::RemoveKey
+                | Self::UnlinkAccount
+                | Self::RevokeRole
+                | Self::Delete
+                | Self::Erase
+        )
+    }
+}

@@ -10,10 +10,10 @@ use woad_ui::error::PageError;
 use woad_ui::expiry_date::parse_end_of_day;
 use woad_ui::form_errors::FormErrors;
 
-use super::confirm::{DAY, GROUP, MANAGER, ROLE};
+use super::confirm::{DAY, MANAGER, ROLE};
 use super::outcome::UserActionOutcome;
 use super::run_in_transaction;
-use crate::groups::picker::{self, GroupScope, GroupSelection};
+use crate::users::group_input;
 
 /// Grants the role selected in the form.
 pub(super) async fn grant(request: &AuthenticatedRequest, id: UserId) -> Result<UserActionOutcome, PageError> {
@@ -23,10 +23,9 @@ pub(super) async fn grant(request: &AuthenticatedRequest, id: UserId) -> Result<
         |field: &'static str, key: &str| UserActionOutcome::InvalidInput(FormErrors::single(field, lang.text(key)));
     let role_name = form.get(ROLE).unwrap_or_default();
     let group = if role_name == MANAGER {
-        match picker::parse_selection(request, GROUP, &GroupScope::managed(request).await?).await? {
-            GroupSelection::Group { id, .. } => Some(id),
-            GroupSelection::Empty => return Ok(invalid(GROUP, "users-need-group")),
-            GroupSelection::Unknown => return Ok(invalid(GROUP, "tree-unknown")),
+        match group_input::parse(request).await? {
+            Ok(group) => Some(group),
+            Err(errors) => return Ok(UserActionOutcome::InvalidInput(errors)),
         }
     } else {
         None

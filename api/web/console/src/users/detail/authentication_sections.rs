@@ -3,10 +3,14 @@
 use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_enrolment::email::is_email_enabled;
 use woad_identity::access::Permission;
+use woad_identity::authentication::factor::{MAX_FAILURES, UserFactors};
+use woad_identity::authentication::password::find_forbidding_source;
+use woad_identity::users::identity_source::password_source;
 use woad_identity::users::user::{Certificate, DistinguishedName, LinkedIdentity, SshKey, Users};
 use woad_identity::{ClientId, RecordKey as _, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;
+use woad_ui::i18n::Lang;
 use woad_ui::time_format;
 
 use super::action::UserAction;
@@ -18,6 +22,32 @@ fn label_or(label: &str, fallback: &str) -> String {
     if label.is_empty() { fallback.to_owned() } else { label.to_owned() }
 }
 
+/// Returns the names of a user's second factors.
+pub(super) fn describe_factors(lang: Lang, factors: &UserFactors) -> Vec<String> {
+    let app = factors
+        .app
+        .iter()
+        .map(|app| lang.text(if app.failures < MAX_FAILURES { "user-method-app" } else { "user-method-app-locked" }));
+    let passkeys = (!factors.passkeys.is_empty()).then(|| lang.with("user-passkeys", "count", factors.passkeys.len()));
+    app.chain(passkeys).collect()
+}
+
+/// Builds the buttons that email or show a link for setting a password, if the user may have one.
+pub(super) fn password_link_buttons(
+    request: &AuthenticatedRequest,
+    view: &View<'_>,
+    user: &StoredRecord<Users>,
+) -> Result<Vec<SectionButton>, AbortError> {
+    let id = user.id();
+    if !is_allowed(request, view, Permission::UpdateUser(id))? || find_forbidding_source(view, user)?.is_some() {
+        return Ok(Vec::new());
+    }
+    let can_email = is_email_enabled(&request.page.call.realm.row) && user.row.primary_email().is_some();
+    let button = |action: UserAction, key: &str| SectionButton::user_action(request.lang().text(key), id, action, &[]);
+    let email_button = can_email.then(|| button(UserAction::EmailLink, "user-email-link"));
+    Ok(email_button.into_iter().chain([button(UserAction::ShowLink, "user-show-link")]).collect())
+}
+
 /// Builds the row for the user's second factors. Returns `None` if there are none.
 fn factors_row(request: &AuthenticatedRequest, view: &View<'_>, id: UserId) -> Result<Option<SectionRow>, AbortError> {
     let lang = request.lang();
@@ -25,13 +55,12 @@ fn factors_row(request: &AuthenticatedRequest, view: &View<'_>, id: UserId) -> R
     if factors.is_empty() {
         return Ok(None);
     }
-    let app = factors.app.iter().map(|_| lang.text("factor-app"));
-    let passkeys = (!factors.passkeys.is_empty()).then(|| lang.with("user-passkeys", "count", factors.passkeys.len()));
     let reset = is_allowed(request, view, Permission::ResetFactors(id))?
         .then(|| SectionButton::user_action(lang.text("user-reset-factors"), id, UserAction::ResetFactors, &[]));
     Ok(Some(SectionRow {
-        label: lang.text("factor-heading"),
-        details: app.chain(passkeys).collect(),
+        label: lang.text("user-check-mfa"),
+        icon: Some("passkey"),
+        details: describe_factors(lang, &factors),
         buttons: reset.into_iter().collect(),
         ..SectionRow::default()
     }))
@@ -48,27 +77,25 @@ pub(super) fn credentials_section(
     let row = &user.row;
     let now = view.now();
     let reader = request.authorize_read(view, Permission::ReadUser(id))?;
-    let can_edit = is_allowed(request, view, Permission::UpdateUser(id))?;
     let can_link = is_allowed(request, view, Permission::ManageLinks(id))?;
-    let has_password = reader.has_password(id)?;
-    let is_forbidden = woad_identity::authentication::password::find_forbidding_source(view, user)?.is_some();
-    let can_edit = can_edit && !is_forbidden;
-    let no_password = if is_forbidden { "user-password-forbidden" } else { "user-password-none" };
-    let can_email = is_email_enabled(&request.page.call.realm.row) && row.primary_email().is_some();
-    let link_button = |action: UserAction, key: &str| SectionButton::user_action(lang.text(key), id, action, &[]);
-    let email_button = (can_edit && can_email).then(|| link_button(UserAction::EmailLink, "user-email-link"));
-    let show_button = can_edit.then(|| link_button(UserAction::ShowLink, "user-show-link"));
+    let password_key = if password_source(view, user)?.is_some() {
+        "user-password-directory"
+    } else if reader.has_password(id)? {
+        "user-password-set"
+    } else if find_forbidding_source(view, user)?.is_some() {
+        "user-password-forbidden"
+    } else {
+        "user-password-none"
+    };
     let mut rows = vec![SectionRow {
-        label: lang.text("account-password"),
-        details: if has_password { Vec::new() } else { vec![lang.text(no_password)] },
-        buttons: email_button.into_iter().chain(show_button).collect(),
+        label: lang.text("user-method-password"),
+        icon: Some("lock"),
+        details: vec![lang.text(password_key)],
+        buttons: password_link_buttons(request, view, user)?,
         ..SectionRow::default()
     }];
     let remove = |label: &str, action: UserAction, fields: &[(&str, &str)]| {
-        can_link
-            .then(|| SectionButton::user_action(lang.with("user-unlink", "what", label), id, action, fields))
-            .into_iter()
-            .collect()
+        can_link.then(|| SectionButton::user_action(lang.with("user-unlink", "what", label), id, action, fields))
     };
     let certificate_row = |certificate: &Certificate| {
         // Use the format that grid software uses.
@@ -82,7 +109,8 @@ pub(super) fn credentials_section(
             .map(|_| lang.text("user-certificate-ended"));
         SectionRow {
             details: [lang.text("account-identity-certificate"), subject].into_iter().chain(expired).collect(),
-            buttons: remove(
+            icon: Some("cert"),
+            remove: remove(
                 &label,
                 UserAction::RemoveCertificate,
                 &[("subject", &certificate.subject), ("issuer", &certificate.issuer)],
@@ -96,7 +124,8 @@ pub(super) fn credentials_section(
         let label = label_or(&ssh_key.label, algorithm);
         let fingerprint = format!("SHA256:{}", ssh_key.fingerprint);
         SectionRow {
-            buttons: remove(&label, UserAction::RemoveKey, &[("fingerprint", &ssh_key.fingerprint)]),
+            icon: Some("key"),
+            remove: remove(&label, UserAction::RemoveKey, &[("fingerprint", &ssh_key.fingerprint)]),
             details: vec![lang.text("account-identity-ssh-key"), fingerprint],
             label,
             ..SectionRow::default()
@@ -108,7 +137,8 @@ pub(super) fn credentials_section(
         let fields = [("kind", kind.as_str()), ("issuer", &identity.issuer), ("subject", &identity.subject)];
         SectionRow {
             details: vec![lang.text("account-identity-linked"), identity.issuer.clone()],
-            buttons: remove(&label, UserAction::UnlinkAccount, &fields),
+            icon: Some("institute"),
+            remove: remove(&label, UserAction::UnlinkAccount, &fields),
             label,
             ..SectionRow::default()
         }
@@ -145,6 +175,7 @@ pub(super) fn sessions_row(
     });
     Ok(Some(SectionRow {
         label: lang.with("user-sessions", "count", count),
+        icon: Some("pulse"),
         details: last.into_iter().collect(),
         buttons: end.into_iter().collect(),
         ..SectionRow::default()
@@ -175,8 +206,9 @@ pub(super) fn clients_section(
             rows.push(SectionRow {
                 href: client_href(client),
                 details: vec![lang.with("user-access-since", "day", since)],
-                buttons: can_act.then(revoke).into_iter().collect(),
+                remove: can_act.then(revoke),
                 label: client_name,
+                ..SectionRow::default()
             });
         }
         for client in reader.owned_clients(id)? {
@@ -185,7 +217,7 @@ pub(super) fn clients_section(
                 label: client_summary::display_name(&client).to_owned(),
                 href: client_href(client.client_id()),
                 details: vec![lang.text("user-application-own")],
-                buttons: Vec::new(),
+                ..SectionRow::default()
             });
         }
     }

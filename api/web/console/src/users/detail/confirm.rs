@@ -1,10 +1,11 @@
 //! The page shown before an action on one user, which asks for confirmation or for the value to add.
 
 use raft_store_core::{AbortError, StoredRecord, View};
-use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
+use woad_identity::references::ReferenceTarget;
 use woad_identity::users::admin_role::Role;
 use woad_identity::users::user::{LinkedIdentity, Users};
+use woad_identity::{RecordKey as _, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
@@ -15,8 +16,8 @@ use woad_ui::input::{FormInput, InputChoice, InputKind};
 
 use super::action::UserAction;
 use super::{href, user_label};
-use crate::groups::picker::{self, GroupScope};
-use crate::users::role_labels;
+use crate::references::DeletionNotice;
+use crate::users::{group_input, role_labels};
 
 /// The names of the form fields.
 pub(super) const CERTIFICATE: &str = "lines-certificate";
@@ -25,7 +26,6 @@ pub(super) const ISSUER: &str = "issuer";
 pub(super) const KEY: &str = "lines-key";
 pub(super) const KIND: &str = "kind";
 pub(super) const ROLE: &str = "role";
-pub(super) const GROUP: &str = "group";
 pub(super) const DAY: &str = "day";
 pub(super) const NAME: &str = "name";
 pub(super) const VALUE: &str = "value";
@@ -113,6 +113,15 @@ fn usage_counts(
     Ok(vec![("users-ask-sessions", reader.sessions(id)?.len()), ("users-ask-applications", clients)])
 }
 
+/// Describes the policies and roles that refer to a user, if the caller may see them.
+async fn describe_referrers(request: &AuthenticatedRequest, id: UserId) -> Result<Vec<String>, PageError> {
+    if !request.read(|view| request.has_permission(view, Permission::ReadRealm)).await? {
+        return Ok(Vec::new());
+    }
+    let notice = DeletionNotice::read(request, Permission::ReadRealm, &[ReferenceTarget::User(id)]).await?;
+    Ok(notice.error.into_iter().chain(notice.cascade).collect())
+}
+
 fn text_input(lang: Lang, id: &str, key: &str) -> FormInput {
     FormInput::single_line(id, lang.text(key), "off")
 }
@@ -136,8 +145,7 @@ fn role_input(lang: Lang) -> FormInput {
 
 async fn build_inputs(request: &AuthenticatedRequest, action: UserAction) -> Result<Vec<FormInput>, PageError> {
     let lang = request.lang();
-    let date_input =
-        |key, hint_key| make_optional(FormInput { max_length: 32, ..text_input(lang, DAY, key) }, lang.text(hint_key));
+    let date_input = |key, hint_key| make_optional(text_input(lang, DAY, key).into_date(), lang.text(hint_key));
     let mut form_inputs = match action {
         UserAction::AddCertificate => vec![
             make_optional(
@@ -198,9 +206,7 @@ async fn build_inputs(request: &AuthenticatedRequest, action: UserAction) -> Res
     };
     form_inputs = form_inputs.into_iter().map(|input| input.with_submitted(request.form())).collect();
     if action == UserAction::GrantRole {
-        let group = FormInput { required: false, ..text_input(lang, GROUP, "user-role-group") };
-        let group = picker::build_inputs(request, group, &GroupScope::managed(request).await?).await?;
-        drop(form_inputs.splice(1..1, group));
+        form_inputs.insert(1, FormInput { required: false, ..group_input::build(request, "user-role-group").await? });
     }
     for input in &mut form_inputs {
         // A radio group always has a selection.
@@ -233,6 +239,8 @@ pub(super) async fn build(
         _ => Ok(Vec::new()),
     });
     let counts = counts.await?;
+    let is_deletion = matches!(action, UserAction::Delete | UserAction::Erase);
+    let referrers = if is_deletion { describe_referrers(request, id).await? } else { Vec::new() };
     let effect = effect_key(action).map(|key| lang.text(key));
     let lines = counts.iter().filter(|(_, count)| *count > 0).map(|(key, count)| lang.with(key, "count", *count));
     let action_inputs = build_inputs(request, action).await?;
@@ -243,8 +251,9 @@ pub(super) async fn build(
     let fields = request.form().parameters().iter().filter(|(name, _)| !is_typed(name)).cloned().collect();
     Ok(Some(ConfirmationPrompt {
         title: lang.with(title, "name", user_label(user)),
-        text: effect.into_iter().chain(lines).map(|message| plain(&message)).collect(),
+        text: effect.into_iter().chain(lines).chain(referrers).map(|message| plain(&message)).collect(),
         submit: lang.text(submit),
+        is_destructive: action.is_destructive(),
         action: href(id),
         fields,
         confirmation_value: confirmation_token(action, &counts),

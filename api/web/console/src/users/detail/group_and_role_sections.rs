@@ -1,20 +1,23 @@
 //! The groups and roles sections of a user's page.
 
 use raft_store_core::{AbortError, Read, StoredRecord, View};
-use woad_identity::RecordKey as _;
 use woad_identity::access::{self, Permission};
 use woad_identity::users::user::Users;
+use woad_identity::{ClientId, RecordKey as _, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::time_format::{self, FormattedTime};
 
 use super::action::UserAction;
 use super::section::{SectionButton, SectionRow, UserSection};
+use crate::picker;
 use crate::users::bulk::BulkActionKind;
 use crate::users::role_labels;
 
 /// Up to this many groups, each has a button that removes the user. With more, the page would be too large, so a single
 /// button asks for the group.
 const MAX_GROUPS_WITH_BUTTONS: usize = 50;
+/// The maximum number of application roles listed.
+const MAX_APP_ROLES: usize = 40;
 
 /// Builds the section with the user's current and future groups that the caller may see.
 pub(super) fn groups_section(
@@ -58,7 +61,8 @@ pub(super) fn groups_section(
             label: name.clone(),
             href: Some(format!("/groups/{group}")),
             details: from.into_iter().chain(until).collect(),
-            buttons: (can_manage && has_row_buttons).then(leave_button).into_iter().collect(),
+            remove: (can_manage && has_row_buttons).then(leave_button),
+            ..SectionRow::default()
         });
     }
     let mut section = UserSection::new(lang, "groups", "user-groups", rows);
@@ -100,7 +104,8 @@ pub(super) fn roles_section(
             SectionButton::user_action(label, id, UserAction::RevokeRole, &[("role", &assignment.role.to_string())])
         };
         rows.push(SectionRow {
-            buttons: (is_administrator && is_direct).then(revoke).into_iter().collect(),
+            icon: Some("shield"),
+            remove: (is_administrator && is_direct).then(revoke),
             details: via_group_name
                 .map(|group| lang.with("user-role-by", "group", group))
                 .into_iter()
@@ -108,7 +113,52 @@ pub(super) fn roles_section(
                 .collect(),
             href: assignment.role.group().map(|group| format!("/groups/{group}")),
             label: role_label,
+            ..SectionRow::default()
         });
     }
-    Ok(UserSection::new(lang, "roles", "user-roles", rows))
+    let grant = || SectionButton::user_action(lang.text("user-give-role"), id, UserAction::GrantRole, &[]);
+    Ok(UserSection {
+        empty_message: lang.text("user-roles-none"),
+        buttons: is_administrator.then(grant).into_iter().collect(),
+        ..UserSection::new(lang, "roles", "user-roles", rows)
+    })
+}
+
+/// Builds the section with the user's application roles, and how they got each. Returns `None` if the caller may not
+/// see application roles.
+pub(super) fn app_roles_section(
+    request: &AuthenticatedRequest,
+    view: &View<'_>,
+    id: UserId,
+) -> Result<Option<UserSection>, AbortError> {
+    if !request.has_permission(view, Permission::ReadRealm)? {
+        return Ok(None);
+    }
+    let lang = request.lang();
+    let reader = request.authorize_read(view, Permission::ReadRealm)?;
+    let roles = reader.user_app_roles(id)?;
+    let mut rows = Vec::new();
+    for held in roles.iter().take(MAX_APP_ROLES) {
+        let group = held.via_group.map(|group| reader.full_name(group)).transpose()?.flatten();
+        let parent = held.included_by.as_ref().map(|role| picker::role_label(request, view, role)).transpose()?;
+        let last_day = (held.expires_ms != 0).then(|| time_format::format_expiry_date(lang, held.expires_ms).text);
+        let details = [
+            group.map(|group| lang.with("user-role-by", "group", group)),
+            parent.map(|role| lang.with("user-role-included", "role", role)),
+            last_day.map(|day| lang.with("user-group-until", "day", day)),
+        ];
+        rows.push(SectionRow {
+            label: picker::role_label(request, view, &held.role)?,
+            href: ClientId::parse(held.role.application()).ok().map(|client| crate::clients::href(&client, "/roles")),
+            icon: Some("role"),
+            details: details.into_iter().flatten().collect(),
+            ..SectionRow::default()
+        });
+    }
+    if roles.len() > MAX_APP_ROLES {
+        let label = lang.with("users-not-more", "number", lang.format_number(roles.len() - MAX_APP_ROLES));
+        rows.push(SectionRow { label, ..SectionRow::default() });
+    }
+    let section = UserSection::new(lang, "application-roles", "user-app-roles", rows);
+    Ok(Some(UserSection { empty_message: lang.text("user-app-roles-none"), ..section }))
 }

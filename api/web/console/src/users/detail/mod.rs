@@ -8,15 +8,18 @@ mod aup_signature;
 mod authentication_sections;
 mod confirm;
 mod delete_erase;
+mod email_section;
 mod group_and_role_sections;
 mod linked_credentials;
 mod outcome;
 mod password_link;
+mod recent_sign_ins;
 mod reset_mfa;
 mod revoke_consent;
 mod revoke_sessions;
 mod section;
 mod show;
+mod sign_in_summary;
 mod submit;
 
 use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, Tx};

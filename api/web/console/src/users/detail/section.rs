@@ -7,6 +7,7 @@ use woad_ui::i18n::Lang;
 use super::action::UserAction;
 use super::href;
 use crate::users::bulk::{ARGUMENT_FIELD, BulkActionKind, RETURN_TO_USER_FIELD, USER_IDS_FIELD};
+use crate::users::status::StatusBadge;
 
 /// A section with more rows than this is collapsed, to keep the rest of the page within reach.
 const MAX_EXPANDED_ROWS: usize = 12;
@@ -16,6 +17,8 @@ pub(super) struct SectionButton {
     pub(super) text: String,
     pub(super) action: String,
     pub(super) fields: Vec<(String, String)>,
+    /// Additional CSS classes, such as `danger`.
+    pub(super) class: &'static str,
 }
 
 impl SectionButton {
@@ -31,14 +34,23 @@ impl SectionButton {
         .into_iter()
         .filter(|(_, value)| !value.is_empty())
         .map(|(name, value)| (name.to_owned(), value.to_owned()));
-        Self { text: label, action: "/people".to_owned(), fields: fields.collect() }
+        Self { text: label, action: "/people".to_owned(), fields: fields.collect(), class: "" }
     }
 
     /// Builds a button for an action that exists only for a single user.
     pub(super) fn user_action(label: String, id: UserId, action: UserAction, fields: &[(&str, &str)]) -> Self {
         let pairs = [(ACTION_FIELD, action.name())].into_iter().chain(fields.iter().copied());
         let fields = pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
-        Self { text: label, action: href(id), fields }
+        Self { text: label, action: href(id), fields, class: "" }
+    }
+
+    pub(super) fn with_class(self, class: &'static str) -> Self {
+        Self { class, ..self }
+    }
+
+    pub(super) fn with_field(mut self, name: &str, value: String) -> Self {
+        self.fields.push((name.to_owned(), value));
+        self
     }
 }
 
@@ -48,8 +60,12 @@ pub(super) struct SectionRow {
     pub(super) label: String,
     /// The URL of the item's page; `None` if the item has no page that the caller may open.
     pub(super) href: Option<String>,
+    pub(super) icon: Option<&'static str>,
     pub(super) details: Vec<String>,
+    pub(super) badge: Option<StatusBadge>,
     pub(super) buttons: Vec<SectionButton>,
+    /// The button that removes the item, shown as an icon.
+    pub(super) remove: Option<SectionButton>,
 }
 
 /// A section of a user's page.
@@ -62,6 +78,8 @@ pub(super) struct UserSection {
     pub(super) collapsed_summary: Option<String>,
     /// The text shown if there are no rows.
     pub(super) empty_message: String,
+    /// The URL of the complete list.
+    pub(super) more_url: Option<String>,
     pub(super) buttons: Vec<SectionButton>,
 }
 
@@ -73,6 +91,7 @@ impl UserSection {
             rows,
             collapsed_summary: None,
             empty_message: String::new(),
+            more_url: None,
             buttons: Vec::new(),
         }
     }

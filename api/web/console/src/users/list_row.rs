@@ -1,0 +1,68 @@
+//! One row of the user list.
+
+use raft_store_core::{AbortError, StoredRecord, View};
+use woad_enrolment::group_request::display_name;
+use woad_identity::RecordKey as _;
+use woad_identity::access::ReadAccess;
+use woad_identity::text::to_single_line;
+use woad_identity::users::user::Users;
+use woad_ui::i18n::Lang;
+use woad_ui::time_format;
+
+use super::role_labels;
+use super::status::{SignInVerdict, StatusBadge, describe_method};
+
+/// Longer names are truncated, to bound the size of the page.
+const MAX_NAME_CHARS: usize = 64;
+
+pub(super) struct UserRow {
+    pub(super) id: String,
+    pub(super) name: String,
+    pub(super) user_name: String,
+    /// `None` if the caller sees only names.
+    pub(super) details: Option<UserRowDetails>,
+}
+
+pub(super) struct UserRowDetails {
+    pub(super) email: String,
+    pub(super) roles: Vec<String>,
+    pub(super) status: StatusBadge,
+    /// The leaf name of one of the user's groups, and the number of their other groups.
+    pub(super) groups: Option<(String, usize)>,
+    /// The icon and name of the user's first sign-in method.
+    pub(super) method: Option<(&'static str, String)>,
+    pub(super) last_sign_in: String,
+}
+
+impl UserRow {
+    pub(super) fn new(user: &StoredRecord<Users>, details: Option<UserRowDetails>) -> Self {
+        let name = to_single_line(&display_name(&user.row), MAX_NAME_CHARS);
+        Self { id: user.id().to_string(), name, user_name: user.row.user_name.clone(), details }
+    }
+}
+
+impl UserRowDetails {
+    pub(super) fn read(
+        lang: Lang,
+        reader: ReadAccess<'_, View<'_>>,
+        user: &StoredRecord<Users>,
+        now_ms: u64,
+    ) -> Result<Self, AbortError> {
+        let status = reader.sign_in_status(user)?;
+        let mut groups = reader.user_groups(user.id())?;
+        let last_group = groups.pop().map(|group| group.full_name.rsplit('/').next().unwrap_or_default().to_owned());
+        let last_sign_in = match reader.last_login(user.id())?.map(|time| now_ms.saturating_sub(time.0) / 1000) {
+            None => lang.text("users-never"),
+            Some(0..60) => lang.text("users-just-now"),
+            Some(seconds) => lang.with("users-ago", "duration", time_format::format_duration(lang, seconds)),
+        };
+        Ok(Self {
+            email: user.row.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
+            roles: role_labels::realm_role_labels(lang, &reader.user_roles(user)?),
+            status: SignInVerdict::from_status(&status).to_badge(lang, &user.row, now_ms),
+            groups: last_group.map(|name| (name, groups.len())),
+            method: status.methods.first().map(|method| describe_method(lang, *method)),
+            last_sign_in,
+        })
+    }
+}

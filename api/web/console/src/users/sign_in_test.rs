@@ -1,0 +1,81 @@
+//! Tests of the summary that says whether a user can sign in.
+
+use std::time::Duration;
+
+use raft_store_core::Read as _;
+use woad_identity::authentication::signin::SignInFailure;
+use woad_identity::events::rejection::{self, FlushKind, ProcessRun, RejectionCounter};
+use woad_identity::users::{group, user};
+use woad_identity::{Caller, UserId};
+
+use super::testing::{ATLAS, fixture_with_atlas, follow_redirect, press, user_url};
+use crate::testing::{BEN, ConsoleFixture, MIRA, PageExt as _, vo};
+
+#[tokio::test]
+async fn expired_and_suspended_accounts_are_explained_and_resolved_in_one_click() {
+    let fixture = ConsoleFixture::new();
+    fixture.run_operation(|tx| {
+        let end_ms = tx.now().0 + 1_000;
+        user::set_end_time(tx, &vo(), MIRA, Some(end_ms), &Caller::system())
+    });
+    fixture.set_user_active(MIRA, false);
+    fixture.advance_time(Duration::from_secs(2));
+    let ada = fixture.browser("ada");
+    assert!(ada.get("/people?only=expired").await.contains_text("1 user, expired"));
+    let mut page = ada.get(&user_url(MIRA)).await;
+    for (reason, remedy) in [("the account expired on", "Extend for one year"), ("the account is suspended", "Resume")]
+    {
+        assert!(page.contains_text(&format!("Mira can't sign in: {reason}")), "{}", page.text);
+        page = follow_redirect(&ada, &press(&ada, &page, remedy).await).await;
+    }
+    assert!(page.contains_text("Mira can sign in</h2>"), "{}", page.text);
+    fixture.sign_in_user("mira");
+}
+
+#[tokio::test]
+async fn user_without_credentials_is_offered_a_password_link() {
+    let fixture = ConsoleFixture::new();
+    let id = UserId([7; 16]);
+    fixture.insert_user(id, "kai", "Kai", None);
+    let ada = fixture.browser("ada");
+    let page = ada.get(&user_url(id)).await;
+    assert!(page.contains_text("Kai can't sign in yet"), "{}", page.text);
+    assert!(press(&ada, &page, "Show password link").await.contains_text("/link/"));
+}
+
+#[tokio::test]
+async fn failures_of_all_nodes_are_added_up_and_hidden_from_group_managers() {
+    let fixture = fixture_with_atlas();
+    for (node, attempts) in [(1, 3), (2, 4)] {
+        let counter = RejectionCounter::default();
+        for _ in 0..attempts {
+            counter.record_sign_in(&vo(), Some(MIRA), SignInFailure::WrongPassword, None);
+        }
+        let (chain, batch) = counter.pending_batches(FlushKind::Periodic).remove(0);
+        // A batch whose outcome is unknown is written again.
+        for _ in 0..2 {
+            fixture
+                .memory_store
+                .run(|tx| rejection::write_batch(tx, &ProcessRun { node, id: [1; 8] }, &chain, &batch))
+                .unwrap();
+        }
+    }
+    let ada = fixture.browser("ada");
+    let page = ada.get(&user_url(MIRA)).await;
+    assert!(
+        page.contains_text("the last attempt failed") && page.contains_text("Wrong password, 7 times"),
+        "{}",
+        page.text
+    );
+    assert!(!ada.get(&user_url(BEN)).await.contains_text("Wrong password"));
+    fixture.run_operation(|tx| group::add_manager(tx, &vo(), ATLAS, BEN, &Caller::system()));
+    let as_manager = fixture.browser("ben").get(&user_url(MIRA)).await;
+    assert!(as_manager.status == 200 && !as_manager.contains_text("Wrong password"));
+    fixture.sign_in_user("mira");
+    let page = ada.get(&user_url(MIRA)).await;
+    assert!(
+        page.contains_text("Mira can sign in</h2>") && page.contains_text("Wrong password, 7 times"),
+        "{}",
+        page.text
+    );
+}
