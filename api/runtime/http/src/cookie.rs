@@ -27,6 +27,8 @@ pub const DEVICE: Cookie = Cookie("__Host-woad-device");
 pub const TRUSTED_DEVICE: Cookie = Cookie("__Host-woad-trust");
 /// The language that the user chose on our pages, as a BCP 47 tag.
 pub const LANGUAGE: Cookie = Cookie("__Host-woad-language");
+/// Set once an administrator has hidden the set-up checklist in this browser.
+pub const HIDDEN_CHECKLIST: Cookie = Cookie("__Host-woad-checklist");
 /// Admits a browser to an application that uses forward authentication. It is set on the application's host.
 pub const APPLICATION: CookieFamily = CookieFamily("__Host-woad-app-");
 /// The PKCE verifier of a sign-in to such an application, on the same host.

@@ -7,6 +7,7 @@ mod access;
 mod audit;
 mod client_form;
 mod clients;
+mod cluster;
 mod dashboard;
 mod event_subscriptions;
 mod groups;
@@ -37,6 +38,7 @@ pub fn routes() -> Routes<Services> {
         home::routes(),
         own_clients::routes(),
         dashboard::routes(),
+        cluster::routes(),
         search::routes(),
         picker::routes(),
         requests::routes(),

@@ -36,9 +36,14 @@ pub(crate) const BEN: UserId = UserId([0xbe; 16]);
 impl ConsoleFixture {
     /// Creates the realm `vo` with [`ADA`], [`MIRA`] and [`BEN`].
     pub(crate) fn new() -> Self {
+        Self::with_services(|services| services)
+    }
+
+    /// Like [`Self::new`], with modified services.
+    pub(crate) fn with_services(configure: impl FnOnce(Services) -> Services) -> Self {
         let realm = TestRealm::new(woad_http::tables());
         let services = Services::new(realm.store(), Metrics::register(&Registry::new()).unwrap());
-        let services = services.with_page_renderer(Arc::new(DefaultPageRenderer));
+        let services = configure(services).with_page_renderer(Arc::new(DefaultPageRenderer));
         let responses = RejectionResponder::from(ErrorFormat::OAuth).with_error_pages(services.clone());
         let metrics = services.metrics.clone();
         let router = middleware::wrap(crate::routes().into_router(services), responses, metrics);

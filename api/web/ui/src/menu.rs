@@ -6,6 +6,7 @@ use woad_identity::access::{self, Permission};
 use woad_identity::authentication::csrf;
 use woad_identity::authentication::session::LiveSession;
 use woad_identity::lifecycle::aup;
+use woad_identity::realms::realm;
 use woad_identity::{Caller, RealmId};
 
 use crate::i18n::Lang;
@@ -198,9 +199,10 @@ impl Menu {
             permissions.iter().zip(&granted).any(|(known, granted)| known == permission && *granted)
         };
         let has_aup = aup::get(read, realm)?.is_some();
+        let shows_cluster = realm::get(read, realm)?.is_some_and(|stored| stored.row.cluster_health);
         let is_visible = |section: &MenuSection| match section {
             MenuSection::Aup => has_aup,
-            MenuSection::Cluster => false,
+            MenuSection::Cluster if !shows_cluster => false,
             _ => section.permissions().is_empty() || section.permissions().iter().any(is_granted),
         };
         let to_entry = |section: MenuSection| {

@@ -24,6 +24,18 @@ pub fn format_date(lang: Lang, ms: u64) -> FormattedTime {
     format_timestamp(lang, "time-day", ms)
 }
 
+/// Formats a past time as "10 minutes ago", or as a date if it is more than 36 hours ago.
+#[must_use]
+pub fn format_age(lang: Lang, now_ms: u64, ms: u64) -> FormattedTime {
+    let date = format_date(lang, ms);
+    let text = match now_ms.saturating_sub(ms) / 1000 {
+        0..60 => lang.text("overview-just-now"),
+        seconds @ 60..=129_600 => lang.with("overview-ago", "duration", format_duration(lang, seconds)),
+        _ => return date,
+    };
+    FormattedTime { text, ..date }
+}
+
 /// Formats a cluster time in ms as a day and an abbreviated month: "15 Feb".
 #[must_use]
 pub fn format_short_date(lang: Lang, ms: u64) -> FormattedTime {

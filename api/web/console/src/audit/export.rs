@@ -7,6 +7,7 @@ use axum::body::Body;
 use axum::response::Response;
 use futures::stream::{self, StreamExt as _};
 use raft_store_core::AbortError;
+use raft_store_core::audit::StoredEvent;
 use woad_identity::events::audit::AuditEventBody;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
@@ -14,6 +15,7 @@ use woad_ui::{csv, time_format};
 
 use super::filter::AuditFilterForm;
 use super::formatter::EventFormatter;
+use super::rejections::RejectedAttempts;
 use super::scan::{EventBatch, scan_events};
 
 /// The number of events per batch.
@@ -23,14 +25,22 @@ const CSV_HEADERS: [&str; 6] = ["time", "what", "by", "address", "event", "objec
 
 fn csv_row(
     formatter: &EventFormatter<'_, '_>,
-    at_ms: u64,
+    stored: &StoredEvent,
     body: Option<&AuditEventBody<'_>>,
 ) -> Result<String, AbortError> {
     let ip = body.and_then(|body| body.ip).map(|ip| ip.to_string()).unwrap_or_default();
     let (event, object) = body.map_or(("", ""), |body| (&body.event_name, &body.object));
+    let mut descriptions = Vec::new();
+    for attempts in body.and_then(RejectedAttempts::list).unwrap_or_default() {
+        let text = attempts.describe(formatter)?.text(formatter.lang);
+        descriptions.push(format!("{text} ({})", attempts.detail(formatter.lang)));
+    }
+    if descriptions.is_empty() {
+        descriptions.push(formatter.describe_event(body)?.text(formatter.lang));
+    }
     Ok(csv::format_row([
-        &*time_format::format_date_time(formatter.lang, at_ms).datetime,
-        &formatter.describe_event(body)?.text(formatter.lang),
+        &*time_format::format_date_time(formatter.lang, stored.timestamp.0).datetime,
+        &descriptions.join("; "),
         &formatter.describe_actor(body)?.text(formatter.lang),
         &ip,
         event,

@@ -5,13 +5,18 @@ use woad_http::page::PageErrorKind;
 use woad_identity::RecordKey as _;
 use woad_identity::UserId;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::events::audit::{AuditFilter, EventName};
+use woad_identity::events::audit::{AuditEventBody, AuditFilter, EventName};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::expiry_date::parse_end_of_day;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
+use woad_ui::picker::PickerKind;
+
+use super::rejections::RejectedAttempts;
+use crate::panel::optional_input;
+use crate::picker;
 
 /// The parameter for the user that an event concerns.
 const USER: &str = "person";
@@ -21,6 +26,8 @@ const SINCE: &str = "since";
 const UNTIL: &str = "until";
 /// The parameter for an event name or a name prefix.
 pub(super) const KIND: &str = "kind";
+/// The kind that selects sessions, and also rejected and incomplete sign-ins.
+pub(super) const SIGN_INS: &str = "session.";
 
 /// The criteria that select audit events.
 #[derive(Default)]
@@ -28,6 +35,7 @@ pub(super) struct AuditFilterForm {
     user: Option<UserId>,
     actor: Option<String>,
     event: Option<EventName>,
+    only_sign_ins: bool,
     since: Option<Timestamp>,
     until: Option<Timestamp>,
     /// The errors for criteria that could not be parsed or resolved.
@@ -39,13 +47,13 @@ fn resolve_user(reader: ReadAccess<'_, View<'_>>, text: &str) -> Result<Option<U
     if let Ok(id) = UserId::parse(text) {
         return Ok(Some(id));
     }
-    if let Some(user) = reader.user_by_name(text)? {
-        return Ok(Some(user.id()));
-    }
-    Ok(match reader.users_by_email(text)?.as_slice() {
-        [user] => Some(user.id()),
-        _ => None,
-    })
+    Ok(picker::find_user(reader, text)?.map(|user| user.id()))
+}
+
+/// Returns whether an event is about a sign-in, whether it succeeded or not, or about a sign-out.
+fn is_sign_in(body: &AuditEventBody<'_>) -> bool {
+    [SIGN_INS, "sign_in."].iter().any(|prefix| body.event_name.starts_with(prefix))
+        || RejectedAttempts::list(body).is_some_and(|list| list.iter().any(RejectedAttempts::is_sign_in))
 }
 
 impl AuditFilterForm {
@@ -56,7 +64,7 @@ impl AuditFilterForm {
     pub(super) async fn from_query(request: &AuthenticatedRequest) -> Result<Self, PageError> {
         let lang = request.lang();
         let event = match request.query_param(KIND) {
-            "" => None,
+            "" | SIGN_INS => None,
             name => Some(EventName::parse(name).map_err(|_| request.page.fail(PageErrorKind::BadRequest))?),
         };
         let filter = request.read(|view| {
@@ -87,7 +95,13 @@ impl AuditFilterForm {
         };
         let since = parse_day(SINCE, DAY_MS);
         let until = parse_day(UNTIL, 0);
-        Ok(Self { since, until, ..filter })
+        Ok(Self { since, until, only_sign_ins: request.query_param(KIND) == SIGN_INS, ..filter })
+    }
+
+    /// Returns whether these attempts match. An event matches as soon as some of its attempts do.
+    pub(super) fn matches_attempts(&self, attempts: &RejectedAttempts) -> bool {
+        (!self.only_sign_ins || attempts.is_sign_in())
+            && self.user.is_none_or(|id| UserId::parse(&attempts.subject) == Ok(id))
     }
 
     /// Builds the search for events older than `before`.
@@ -96,6 +110,7 @@ impl AuditFilterForm {
             user: self.user,
             actor: self.actor.clone(),
             event: self.event.clone(),
+            body_filter: if self.only_sign_ins { Some(is_sign_in) } else { None },
             since: self.since,
             until: self.until,
             before,
@@ -107,16 +122,11 @@ impl AuditFilterForm {
 
 /// Builds the inputs of the filter form.
 pub(super) fn build_inputs(lang: Lang, request: &AuthenticatedRequest) -> Vec<FormInput> {
-    let filter_input = |id: &str, label_key: &str, hint_key: &str| FormInput {
-        value: request.query_param(id).to_owned(),
-        hint: if hint_key.is_empty() { String::new() } else { lang.text(hint_key) },
-        required: false,
-        ..FormInput::single_line(id, lang.text(label_key), "off")
-    };
+    let input = |id: &str, label_key: &str| optional_input(lang, id, [label_key, ""], request.query_param(id));
     vec![
-        filter_input(USER, "audit-user", "audit-user-hint"),
-        filter_input(ACTOR, "audit-actor", "audit-actor-hint"),
-        filter_input(SINCE, "audit-since", "audit-day-hint"),
-        filter_input(UNTIL, "audit-until", ""),
+        input(USER, "audit-user").into_picker(PickerKind::User),
+        FormInput { hint: lang.text("audit-actor-hint"), ..input(ACTOR, "audit-actor").into_picker(PickerKind::User) },
+        input(SINCE, "audit-since").into_date(),
+        input(UNTIL, "audit-until").into_date(),
     ]
 }

@@ -1,7 +1,7 @@
 //! Formats audit events for display, such as "Mira Vogt joined atlas", and names their actors.
 //!
 //! The audit log stores only IDs, so names are looked up here, and only for the events that a page shows. Deleted users
-//! and objects are shown by ID.
+//! and groups are shown by the beginning of their ID, and exported with their whole ID.
 
 use askama::filters::Safe;
 use fluent_bundle::FluentArgs;
@@ -27,6 +27,7 @@ pub(super) enum MessageArg {
     Group(&'static str),
     Client(&'static str),
     Role(&'static str),
+    AppRole(&'static str),
     Text(&'static str),
 }
 
@@ -38,7 +39,7 @@ impl MessageArg {
             Self::Group(detail) => ("group", detail),
             Self::Client(detail) => ("client", detail),
             Self::Role(detail) => ("role", detail),
-            Self::Text(detail) => ("text", detail),
+            Self::AppRole(detail) | Self::Text(detail) => ("text", detail),
         }
     }
 }
@@ -46,7 +47,9 @@ impl MessageArg {
 /// A name with an optional link.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct LinkedName {
-    text: String,
+    pub(super) text: String,
+    /// The identifier that exports have in place of `text`.
+    exported_id: Option<String>,
     /// The link target; empty if there is none.
     href: String,
     /// Text that only screen readers announce, to distinguish namesakes.
@@ -59,7 +62,7 @@ impl LinkedName {
     }
 
     fn link(label: impl Into<String>, href: String) -> Self {
-        Self { text: label.into(), href, screen_reader_text: String::new() }
+        Self { text: label.into(), exported_id: None, href, screen_reader_text: String::new() }
     }
 
     fn html(&self) -> String {
@@ -76,8 +79,8 @@ impl LinkedName {
 /// A message key with its arguments.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct EventMessage {
-    message: &'static str,
-    names: Vec<(&'static str, LinkedName)>,
+    pub(super) message: &'static str,
+    pub(super) names: Vec<(&'static str, LinkedName)>,
 }
 
 impl EventMessage {
@@ -95,7 +98,7 @@ impl EventMessage {
     pub(super) fn text(&self, lang: Lang) -> String {
         let mut args = FluentArgs::new();
         for (name, linked) in &self.names {
-            args.set(*name, linked.text.as_str());
+            args.set(*name, linked.exported_id.as_ref().unwrap_or(&linked.text).as_str());
         }
         lang.format(self.message, &args)
     }
@@ -139,7 +142,7 @@ impl EventFormatter<'_, '_> {
             "user" if **id == self.viewer.to_string() => EventMessage::without_args("audit-by-you"),
             "user" => message_with_link("audit-by", self.user_link(id)?),
             "client" => message_with_link("audit-by", self.client_link(id)?),
-            "operator" => message_with_link("audit-by-operator", LinkedName::plain(&**id)),
+            "operator" => message_with_link("audit-by-operator", self.operator_name(id)),
             "anonymous" => EventMessage::without_args("audit-by-anonymous"),
             _ => job.strip_prefix("idm:").map_or(EventMessage::without_args("audit-by-itself"), |id| {
                 message_with_link("audit-by", LinkedName::plain(id))
@@ -161,6 +164,7 @@ impl EventFormatter<'_, '_> {
             MessageArg::Group(_) => self.group_link(id)?,
             MessageArg::Client(_) => self.client_link(id)?,
             MessageArg::Role(_) => self.role_name(id)?,
+            MessageArg::AppRole(_) => self.app_role_name(id)?,
             MessageArg::Text(_) => LinkedName::plain(id),
         };
         Ok(Some((name, linked)))
@@ -168,23 +172,54 @@ impl EventFormatter<'_, '_> {
 
     pub(super) fn user_link(&self, id: &str) -> Result<LinkedName, AbortError> {
         let found = UserId::parse(id).ok().map(|id| self.reader.user(id)).transpose()?.flatten();
-        let Some(user) = found else { return Ok(LinkedName::plain(id)) };
+        let Some(user) = found else {
+            let href = UserId::parse(id).map(|id| format!("/history?person={id}")).unwrap_or_default();
+            return Ok(LinkedName { href, ..self.deleted_name("audit-deleted-user", id) });
+        };
         let link = LinkedName::link(display_name(&user.row), format!("/people/{id}"));
         Ok(LinkedName { screen_reader_text: user.row.user_name, ..link })
     }
 
     fn group_link(&self, id: &str) -> Result<LinkedName, AbortError> {
         let found = GroupId::parse(id).ok().map(|id| self.reader.full_name(id)).transpose()?.flatten();
-        Ok(found.map_or_else(|| LinkedName::plain(id), |name| LinkedName::link(name, format!("/groups/{id}"))))
+        Ok(found.map_or_else(
+            || self.deleted_name("audit-deleted-group", id),
+            |name| LinkedName::link(name, format!("/groups/{id}")),
+        ))
     }
 
-    fn client_link(&self, id: &str) -> Result<LinkedName, AbortError> {
+    pub(super) fn client_link(&self, id: &str) -> Result<LinkedName, AbortError> {
         let found = ClientId::parse(id).ok().map(|id| self.reader.client(&id)).transpose()?.flatten();
         let Some(client) = found else { return Ok(LinkedName::plain(id)) };
         Ok(LinkedName {
             screen_reader_text: id.to_owned(),
             ..LinkedName::link(client_summary::display_name(&client), href(client.client_id(), ""))
         })
+    }
+
+    /// Names a deleted user or group. Text that is no UUID, such as the mark of an erasure, is shown as it is.
+    fn deleted_name(&self, key: &str, id: &str) -> LinkedName {
+        let Some((start, _)) = id.split_once('-').filter(|_| UserId::parse(id).is_ok()) else {
+            return LinkedName::plain(id);
+        };
+        LinkedName { exported_id: Some(id.to_owned()), ..LinkedName::plain(self.lang.with(key, "id", start)) }
+    }
+
+    /// Names an operator. Those who use a node's local socket are recorded by their Unix user ID.
+    fn operator_name(&self, name: &str) -> LinkedName {
+        let label = match name.strip_prefix("local:") {
+            Some("0") => "root".to_owned(),
+            Some(uid) => self.lang.with("audit-local-operator", "uid", uid),
+            None => name.to_owned(),
+        };
+        LinkedName { exported_id: Some(name.to_owned()), ..LinkedName::plain(label) }
+    }
+
+    /// Names an application role with its client's name instead of the client ID.
+    fn app_role_name(&self, role: &str) -> Result<LinkedName, AbortError> {
+        let Some((client, name)) = role.rsplit_once('/') else { return Ok(LinkedName::plain(role)) };
+        let link = self.client_link(client)?;
+        Ok(LinkedName { text: format!("{}: {name}", link.text), exported_id: Some(role.to_owned()), ..link })
     }
 
     /// Returns the display name of a role as events record it: `auditor`, `manager:` followed by a group ID, or one of

@@ -1,6 +1,6 @@
 //! The message for each kind of event in an organisation's audit log.
 
-use super::formatter::MessageArg::{self, Client, Group, Role, Text, User};
+use super::formatter::MessageArg::{self, AppRole, Client, Group, Role, Text, User};
 
 /// The event name, its message key and the message's arguments. A word after a space restricts the row to events with
 /// that `kind` in their details.
@@ -189,18 +189,18 @@ pub(super) const EVENT_MESSAGES: &[(&str, &str, &[MessageArg])] = &[
     ("restore.signing_keys", "audit-restore-signing-keys", &[]),
     ("restore.vo_signer", "audit-restore-vo-signer", &[Text("")]),
     // Client roles and policies, event subscriptions, access reviews and organisations.
-    ("user.grant_app_role", "audit-user-grant-app-role", &[User(""), Text("role")]),
-    ("user.withdraw_app_role", "audit-user-revoke-app-role", &[User(""), Text("role")]),
-    ("user.start_app_role", "audit-user-start-app-role", &[User(""), Text("role")]),
-    ("user.expire_app_role", "audit-user-expire-app-role", &[User(""), Text("role")]),
-    ("group.grant_app_role", "audit-group-grant-app-role", &[Group(""), Text("role")]),
-    ("group.withdraw_app_role", "audit-group-revoke-app-role", &[Group(""), Text("role")]),
-    ("group.start_app_role", "audit-group-start-app-role", &[Group(""), Text("role")]),
-    ("group.expire_app_role", "audit-group-expire-app-role", &[Group(""), Text("role")]),
-    ("app_role.define", "audit-app-role-define", &[Text("")]),
-    ("app_role.delete", "audit-app-role-delete", &[Text("")]),
-    ("app_role.propose", "audit-app-role-propose", &[User(""), Text("role")]),
-    ("app_role.turn_down", "audit-app-role-reject", &[User(""), Text("role")]),
+    ("user.grant_app_role", "audit-user-grant-app-role", &[User(""), AppRole("role")]),
+    ("user.withdraw_app_role", "audit-user-revoke-app-role", &[User(""), AppRole("role")]),
+    ("user.start_app_role", "audit-user-start-app-role", &[User(""), AppRole("role")]),
+    ("user.expire_app_role", "audit-user-expire-app-role", &[User(""), AppRole("role")]),
+    ("group.grant_app_role", "audit-group-grant-app-role", &[Group(""), AppRole("role")]),
+    ("group.withdraw_app_role", "audit-group-revoke-app-role", &[Group(""), AppRole("role")]),
+    ("group.start_app_role", "audit-group-start-app-role", &[Group(""), AppRole("role")]),
+    ("group.expire_app_role", "audit-group-expire-app-role", &[Group(""), AppRole("role")]),
+    ("app_role.define", "audit-app-role-define", &[AppRole("")]),
+    ("app_role.delete", "audit-app-role-delete", &[AppRole("")]),
+    ("app_role.propose", "audit-app-role-propose", &[User(""), AppRole("role")]),
+    ("app_role.turn_down", "audit-app-role-reject", &[User(""), AppRole("role")]),
     ("policy_set.save", "audit-policy-set-save", &[Client("")]),
     ("receiver.set", "audit-subscription-set", &[Text("")]),
     ("receiver.delete", "audit-subscription-delete", &[Text("")]),

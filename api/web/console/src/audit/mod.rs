@@ -5,6 +5,8 @@ mod filter;
 mod formatter;
 mod messages;
 mod recent;
+mod rejections;
+mod row;
 mod scan;
 mod show;
 
@@ -14,6 +16,7 @@ mod tests;
 use woad_http::{Route, Services};
 
 pub(crate) use recent::recent_changes;
+pub(crate) use row::AuditEventRow;
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![Route::get("/history", show::show)]

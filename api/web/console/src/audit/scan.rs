@@ -1,5 +1,6 @@
 //! Searches the audit log in successive scans. Each covers a few thousand events, so that no search keeps a node busy.
 
+use raft_store_core::audit::StoredEvent;
 use raft_store_core::{AbortError, View};
 use woad_identity::access::Permission;
 use woad_identity::events::audit::AuditEventBody;
@@ -15,20 +16,19 @@ pub(super) struct EventBatch<T> {
     pub(super) next: Option<u64>,
 }
 
-/// Runs one scan for at most `limit` matching events. `row` maps each, given the formatter, the timestamp and the event
-/// body.
+/// Runs one scan for at most `limit` matching events. `row` maps each, given the formatter, the event and its body.
 pub(super) async fn scan_events<T: Send>(
     request: &AuthenticatedRequest,
     filter: &AuditFilterForm,
     before: Option<u64>,
     limit: usize,
-    row: impl Fn(&EventFormatter<'_, '_>, u64, Option<&AuditEventBody<'_>>) -> Result<T, AbortError> + Send + Sync,
+    row: impl Fn(&EventFormatter<'_, '_>, &StoredEvent, Option<&AuditEventBody<'_>>) -> Result<T, AbortError> + Send + Sync,
 ) -> Result<EventBatch<T>, PageError> {
     let read_batch = |view: &View<'_>| {
         let reader = request.authorize_read(view, Permission::ReadAudit)?;
         let formatter = EventFormatter { reader, lang: request.lang(), viewer: request.user_id() };
         let batch = reader.audit_events(&filter.to_search(before, limit))?;
-        let rows = batch.events.iter().map(|event| row(&formatter, event.timestamp.0, parse_body(event).as_ref()));
+        let rows = batch.events.iter().map(|event| row(&formatter, event, parse_body(event).as_ref()));
         Ok(EventBatch { rows: rows.collect::<Result<_, _>>()?, next: batch.next })
     };
     request.read(read_batch).await

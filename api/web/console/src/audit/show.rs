@@ -1,13 +1,11 @@
 //! `GET /history`: shows one page of the audit log, or returns all of it as CSV.
 
 use askama::Template;
-use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::AbortError;
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::events::audit::AuditEventBody;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
@@ -15,24 +13,26 @@ use woad_ui::input::FormInput;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::pagination::{self, Pagination};
-use woad_ui::time_format::{self, FormattedTime};
-use woad_ui::{page, urls};
+use woad_ui::{page, time_format, urls};
 
 use super::export;
-use super::filter::{AuditFilterForm, KIND, build_inputs};
-use super::formatter::EventFormatter;
+use super::filter::{AuditFilterForm, KIND, SIGN_INS, build_inputs};
+use super::rejections::{REJECTION_EVENT, RejectedAttempts};
+use super::row::AuditEventRow;
 use super::scan::scan_events;
+use crate::picker;
 
 /// The maximum number of scans for one page.
 const MAX_SCANS: usize = 10;
 
 /// The event categories: name prefix and the message key for the label.
-const KINDS: [(&str, &str); 6] = [
+const KINDS: [(&str, &str); 7] = [
     ("", "audit-all"),
     ("user.", "audit-users"),
     ("group.", "audit-groups"),
     ("client.", "audit-applications"),
-    ("session.", "audit-sessions"),
+    (SIGN_INS, "audit-sessions"),
+    (REJECTION_EVENT, "audit-rejections"),
     ("realm.", "audit-settings"),
 ];
 
@@ -43,6 +43,7 @@ struct AuditLogPage {
     kinds: Vec<(String, String, bool)>,
     /// The inputs for the other filter criteria.
     inputs: Vec<FormInput>,
+    is_filtered: bool,
     errors: FormErrors,
     kind: String,
     rows: Vec<AuditEventRow>,
@@ -51,28 +52,38 @@ struct AuditLogPage {
     paging: Pagination,
 }
 
-/// A row of the audit log.
-struct AuditEventRow {
-    description: Safe<String>,
-    actor: Safe<String>,
-    time: FormattedTime,
-    /// The actor's IP address; empty if unknown.
-    from: String,
-}
-
-impl AuditEventRow {
-    fn from_event(
-        formatter: &EventFormatter<'_, '_>,
-        at_ms: u64,
-        body: Option<&AuditEventBody<'_>>,
-    ) -> Result<Self, AbortError> {
-        Ok(Self {
-            description: formatter.describe_event(body)?.html(formatter.lang),
-            actor: formatter.describe_actor(body)?.html(formatter.lang),
-            time: time_format::format_date_time(formatter.lang, at_ms),
-            from: body.and_then(|body| body.ip).map(|ip| ip.to_string()).unwrap_or_default(),
+/// Loads the rows of one page, and the position of the next. An event may have several rows, which stay together.
+async fn load_rows(
+    request: &AuthenticatedRequest,
+    filter: &AuditFilterForm,
+) -> Result<(Vec<AuditEventRow>, Option<u64>), PageError> {
+    let page_size = pagination::page_size(&request.page.call);
+    let mut rows = Vec::new();
+    let mut next = request.query_param("after").parse().ok();
+    for _ in 0..MAX_SCANS {
+        let batch = scan_events(request, filter, next, page_size - rows.len(), |formatter, event, body| {
+            let time = time_format::format_date_time(formatter.lang, event.timestamp.0);
+            let Some(mut rejected) = body.and_then(RejectedAttempts::list) else {
+                return Ok((event.number, vec![AuditEventRow::from_event(formatter, time, body)?]));
+            };
+            rejected.retain(|attempts| filter.matches_attempts(attempts));
+            let event_rows =
+                rejected.iter().map(|attempts| AuditEventRow::from_rejection(formatter, time.clone(), attempts));
+            Ok((event.number, event_rows.collect::<Result<Vec<_>, AbortError>>()?))
         })
+        .await?;
+        for (number, event_rows) in batch.rows {
+            if !rows.is_empty() && rows.len() + event_rows.len() > page_size {
+                return Ok((rows, Some(number + 1)));
+            }
+            rows.extend(event_rows);
+        }
+        next = batch.next;
+        if next.is_none() || rows.len() >= page_size {
+            break;
+        }
     }
+    Ok((rows, next))
 }
 
 /// Renders one page of the audit log, or returns all matching events as CSV.
@@ -84,23 +95,10 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     let lang = request.lang();
     let call = &request.page.call;
-    let page_size = pagination::page_size(call);
-    let mut rows = Vec::new();
-    let mut next = request.query_param("after").parse().ok();
-    if filter.errors.is_empty() {
-        for _ in 0..MAX_SCANS {
-            let batch =
-                scan_events(&request, &filter, next, page_size.saturating_sub(rows.len()), AuditEventRow::from_event)
-                    .await?;
-            rows.extend(batch.rows);
-            next = batch.next;
-            if next.is_none() || rows.len() >= page_size {
-                break;
-            }
-        }
-    } else {
-        next = None;
-    }
+    let (rows, next) = if filter.errors.is_empty() { load_rows(&request, &filter).await? } else { (Vec::new(), None) };
+    let mut inputs = build_inputs(lang, &request);
+    let is_filtered = inputs.iter().any(|input| !input.value.is_empty());
+    picker::populate(&request, &mut inputs).await?;
     let empty_message = match next {
         _ if !rows.is_empty() || !filter.errors.is_empty() => None,
         Some(_) => Some(lang.text("audit-not-yet")),
@@ -113,7 +111,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         kinds: KINDS
             .map(|(name, key)| (urls::with_parameters(call, &[(KIND, name)]), lang.text(key), kind == name))
             .into(),
-        inputs: build_inputs(lang, &request),
+        inputs,
+        is_filtered,
         kind: kind.to_owned(),
         paging: if rows.is_empty() { paging } else { paging.with_sizes(call, rows.len()).with_csv(call) },
         errors: filter.errors,
@@ -121,11 +120,4 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         rows,
     };
     Ok(page::render_console(StatusCode::OK, &template))
-}
-
-impl AuditLogPage {
-    /// Returns whether any filter field has a value, in which case the fields are shown expanded.
-    fn narrows(&self) -> bool {
-        self.inputs.iter().any(|input| !input.value.is_empty())
-    }
 }

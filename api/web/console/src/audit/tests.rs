@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use raft_store_core::DAY;
+use woad_identity::authentication::signin::SignInFailure;
 use woad_identity::events::audit::EventName;
+use woad_identity::events::rejection::{self, FlushKind, ProcessRun, RejectionCounter, RejectionKind};
 use woad_identity::users::group::{self, NewGroup};
 use woad_identity::users::user::{self, Provenance};
 use woad_identity::{Caller, GroupId};
@@ -42,8 +44,8 @@ async fn events_show_description_actor_time_and_ip() {
         format!("<a href=\"/people/{id}\"><bdi dir=\"auto\">{name}</bdi>{unseen}</a>")
     };
     let joined = format!("{} joined {group}", user_link(MIRA, "Mira"));
-    let suspended = format!("{} was suspended</td><td>You</td>", user_link(BEN, "Ben"));
-    for message in [joined.as_str(), &suspended, "192.0.2.7", "16 January 2027, 08:00 UTC", "Automatic"] {
+    let suspended = format!("{} was suspended</td>", user_link(BEN, "Ben"));
+    for message in [joined.as_str(), &suspended, ">You<small>192.0.2.7<", "16 January 2027, 08:00 UTC", ">System<"] {
         assert!(page.contains_text(message), "{message}: {}", page.text);
     }
 }
@@ -63,9 +65,9 @@ async fn filter_matches_user_actor_kind_and_day() {
         let page = browser.get(&format!("/history?{query}")).await;
         assert!(page.contains_text(included) && !page.contains_text(excluded), "{query}: {}", page.text);
     }
-    assert!(browser.get("/history?person=zoe").await.contains_text("Nobody has this name or address."));
-    assert!(browser.get("/history?since=soon").await.contains_text("Please write a day"));
-    assert!(browser.get("/history?kind=client.").await.contains_text("Nothing like this happened."));
+    assert!(browser.get("/history?person=zoe").await.contains_text("No user has this name or email address."));
+    assert!(browser.get("/history?since=soon").await.contains_text("Enter a date"));
+    assert!(browser.get("/history?kind=client.").await.contains_text("No matching events"));
     assert_eq!(browser.get("/history?kind=nonsense").await.status, 400);
 }
 
@@ -75,7 +77,11 @@ async fn deleted_user_is_shown_by_id_and_unknown_event_by_name() {
     fixture.run_operation(|tx| user::delete(tx, &vo(), BEN, &Caller::system()));
     fixture.record_audit_event("comet.pass", "halley");
     let page = fixture.browser("ada").get("/history").await;
-    assert!(page.contains_text(&format!("<bdi dir=\"auto\">{BEN}</bdi> was suspended")), "{}", page.text);
+    assert!(
+        page.contains_text(&format!("{BEN}\"><bdi dir=\"auto\">Deleted user bebebebe</bdi></a> was suspended")),
+        "{}",
+        page.text
+    );
     assert!(page.contains_text("<bdi dir=\"auto\">comet.pass</bdi>: <bdi dir=\"auto\">halley</bdi>"), "{}", page.text);
 }
 
@@ -121,8 +127,51 @@ async fn only_administrators_and_auditors_read_audit_log() {
         )
     });
     let page = fixture.browser("mira").get("/history").await;
-    assert!(page.contains_text("was suspended</td><td><a href=\"/people/"), "{}", page.text);
-    assert!(page.contains_text(&format!("/people/{ADA}")));
+    let actor = page.text.split_once("was suspended</td>").unwrap().1.split_once("</td>").unwrap().0;
+    assert!(actor.contains(&format!("<a href=\"/people/{ADA}")), "{actor}");
+}
+
+#[tokio::test]
+async fn sign_in_filter_includes_rejections_with_their_reasons() {
+    let fixture = fixture_with_events();
+    let counter = RejectionCounter::default();
+    for user in [Some(MIRA), Some(MIRA), None] {
+        counter.record_sign_in(&vo(), user, SignInFailure::WrongPassword, Some([192, 0, 2, 9].into()));
+    }
+    for host in 0..10 {
+        counter.record_sign_in(&vo(), Some(BEN), SignInFailure::Suspended, Some([198, 51, 100, host].into()));
+    }
+    counter.record(Some(&vo()), RejectionKind::Client, "robot", None);
+    let run = ProcessRun { node: 1, id: [1; 8] };
+    for (chain, batch) in counter.pending_batches(FlushKind::Periodic) {
+        fixture.memory_store.run(|tx| rejection::write_batch(tx, &run, &chain, &batch)).unwrap();
+    }
+    let ada = fixture.browser("ada");
+    let reason = "Wrong password · 2 attempts";
+    let page = ada.get("/history?kind=session.").await;
+    for text in ["</a> signed in", reason, "192.0.2.9", "unidentified user"] {
+        assert!(page.contains_text(text), "{text}: {}", page.text);
+    }
+    assert!(!page.contains_text("robot") && !page.contains_text("joined"));
+    assert!(ada.get("/history?kind=refused").await.contains_text("failed to authenticate"));
+    assert_eq!(ada.get("/history?person-picked=mira").await.text.matches("was rejected").count(), 1);
+    assert!(ada.get("/history?kind=session.&as=csv").await.text.contains(reason));
+
+    // The rows of one event stay together, even if they exceed a page.
+    let first = ada.get("/history?kind=session.&rows=10").await;
+    let next = first.elements().into_iter().find(|element| element.get("rel") == Some("next")).unwrap();
+    let second = ada.get(next.get("href").unwrap()).await;
+    assert_eq!([first, second].map(|page| page.text.matches("was rejected").count()), [0, 12]);
+}
+
+#[tokio::test]
+async fn local_operator_is_named_on_the_page_and_identified_in_the_export() {
+    let fixture = ConsoleFixture::new();
+    fixture.run_operation(|tx| user::suspend(tx, &vo(), BEN, &Caller::operator("local:0", None, "r")));
+    let ada = fixture.browser("ada");
+    let page = ada.get("/history").await;
+    assert!(page.contains_text(">root<") && !page.contains_text("local:0"), "{}", page.text);
+    assert!(ada.get("/history?as=csv").await.text.contains("Operator (local:0)"));
 }
 
 /// Every new realm event needs a message. The manual lists all events.

@@ -1,126 +1,100 @@
 //! `GET /overview`: the admin dashboard.
 
 use askama::Template;
-use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{AbortError, Read as _, View};
-use woad_http::Services;
+use woad_enrolment::invitation;
 use woad_http::page::PageCall;
+use woad_http::{Services, cookie};
 use woad_identity::access::{self, Permission};
-use woad_identity::events::stats::{UsageStats, load_usage};
+use woad_identity::events::stats::load_usage;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
-use woad_ui::i18n::Lang;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
-use woad_ui::page;
-use woad_ui::time_format::{self, FormattedTime};
+use woad_ui::{page, time_format};
 
-use super::health;
-use super::stats::{self, StatView};
+use super::checklist::Checklist;
+use super::stats::{self, ChartCard, StatTile, UserCounts};
 use super::tasks::{self, AdminTask};
-use crate::audit::recent_changes;
+use crate::audit::{AuditEventRow, recent_changes};
+use crate::cluster::ClusterView;
 
 /// The number of recent changes shown.
 const MAX_CHANGES: usize = 6;
-/// Events up to this age, in ms, are shown with a relative time; older ones with their date.
-const RELATIVE_TIME_MS: u64 = 36 * 3_600_000;
 
 #[derive(Template)]
 #[template(path = "dashboard.html")]
 struct DashboardPage {
     layout: PageLayout,
-    title: String,
+    csrf: String,
+    today: String,
+    can_add_client: bool,
+    can_invite: bool,
+    checklist: Option<Checklist>,
+    has_hidden_checklist: bool,
     tasks: Vec<AdminTask>,
-    stats: Vec<StatView>,
-    changes: Vec<ChangeRow>,
-    /// The cluster health summary.
-    health: Option<String>,
+    cluster: Option<ClusterView>,
+    tiles: Vec<StatTile>,
+    charts: Vec<ChartCard>,
+    changes: Vec<AuditEventRow>,
 }
 
-/// A recent change.
-struct ChangeRow {
-    description: Safe<String>,
-    actor: Safe<String>,
-    time: FormattedTime,
-}
-
-/// The dashboard's data, read from one view.
-struct DashboardData {
-    layout: PageLayout,
-    now_ms: u64,
-    tasks: Vec<AdminTask>,
-    usage: UsageStats,
-    changes: Vec<ChangeRow>,
-    health: Option<String>,
-    /// Whether the caller may read other users, and whether they may manage their accounts.
-    user_permissions: (bool, bool),
-}
-
-fn load_dashboard(view: &View<'_>, request: &AuthenticatedRequest) -> Result<DashboardData, AbortError> {
+/// Builds the page. `users` is `None` if the caller may not read users.
+fn load_page(
+    view: &View<'_>,
+    request: &AuthenticatedRequest,
+    users: Option<&UserCounts>,
+) -> Result<DashboardPage, AbortError> {
     let lang = request.lang();
     let now_ms = view.now().0;
-    let realm = &request.page.call.realm;
-    if !access::check_permissions(view, &realm.key, &request.caller, MenuSection::Overview.permissions())?
-        .contains(&true)
-    {
+    let realm = request.realm();
+    if !access::check_permissions(view, realm, &request.caller, MenuSection::Overview.permissions())?.contains(&true) {
         request.authorize_read(view, Permission::ReadRegistrations)?;
     }
     let mut tasks = tasks::pending_decisions(view, request)?;
     tasks.extend(tasks::administrator_tasks(view, request)?);
-    let changes = recent_changes(view, request, MAX_CHANGES)?.into_iter().map(|line| ChangeRow {
-        description: line.description,
-        actor: line.actor,
-        time: FormattedTime { text: format_relative_time(lang, now_ms, line.at_ms), ..line.time },
-    });
-    Ok(DashboardData {
-        layout: request.layout(view, MenuSection::Overview)?,
-        now_ms,
+    tasks.sort_by_key(|task| task.tone != "bad");
+    let usage = load_usage(view, realm, &request.page.services.stats.pending(realm), &request.caller)?;
+    let checklist = users.map_or(Ok(None), |users| Checklist::load(view, request, users.total))?;
+    let is_hidden = request.page.call.cookie(cookie::HIDDEN_CHECKLIST).is_some();
+    let layout = request.layout(view, MenuSection::Overview)?;
+    Ok(DashboardPage {
+        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        layout,
+        today: time_format::format_date(lang, now_ms).text,
+        can_add_client: request.has_permission(view, Permission::ManageClients)?,
+        can_invite: invitation::can_invite_to_any_group(view, realm, &request.caller)?,
+        has_hidden_checklist: is_hidden && checklist.is_some(),
+        checklist: checklist.filter(|_| !is_hidden),
         tasks,
-        usage: load_usage(view, &realm.key, &request.page.services.stats.pending(&realm.key), &request.caller)?,
-        changes: changes.collect(),
-        health: health::summarise(lang, &realm.row, &request.page.services, now_ms),
-        user_permissions: (
-            request.has_permission(view, Permission::ReadUsers)?,
-            request.has_permission(view, Permission::Provision)?,
-        ),
+        cluster: ClusterView::load(view, request)?,
+        tiles: users.map(|users| stats::build_tiles(lang, now_ms, &usage, users)).unwrap_or_default(),
+        charts: stats::build_charts(lang, now_ms, &usage, request.has_permission(view, Permission::ReadRealm)?),
+        changes: recent_changes(view, request, MAX_CHANGES)?,
     })
-}
-
-/// Formats a time as "10 minutes ago", or as a date if it is older.
-fn format_relative_time(lang: Lang, now_ms: u64, timestamp_ms: u64) -> String {
-    let elapsed = now_ms.saturating_sub(timestamp_ms);
-    if elapsed > RELATIVE_TIME_MS {
-        time_format::format_date(lang, timestamp_ms).text
-    } else {
-        lang.with("overview-ago", "duration", time_format::format_duration(lang, elapsed / 1000))
-    }
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
-    let data = request.read(|view| load_dashboard(view, &request)).await?;
-    let lang = request.lang();
-    let (can_read_users, can_provision) = data.user_permissions;
-    let (user_count, expiring) = if can_read_users {
+    let (now_ms, can_read_users, can_provision) = request
+        .read(|view| {
+            let has = |permission| request.has_permission(view, permission);
+            Ok((view.now().0, has(Permission::ReadUsers)?, has(Permission::Provision)?))
+        })
+        .await?;
+    let (users, expiring) = if can_read_users {
         let read = request.read_listings(Permission::ReadUsers, |reader, lists| {
             let expiring =
-                if can_provision { tasks::expiring_accounts(lang, data.now_ms, reader, lists)? } else { None };
-            Ok((Some(lists.users.len()), expiring))
+                if can_provision { tasks::expiring_accounts(request.lang(), now_ms, reader, lists)? } else { None };
+            Ok((Some(UserCounts::from_lists(lists, now_ms)), expiring))
         });
         read.await?
     } else {
         (None, None)
     };
-    let tasks: Vec<AdminTask> = data.tasks.into_iter().chain(expiring).collect();
-    let template = DashboardPage {
-        layout: data.layout,
-        title: lang.with("overview-title", "count", tasks.len()),
-        tasks,
-        stats: stats::build(lang, &data.usage, user_count),
-        changes: data.changes,
-        health: data.health,
-    };
+    let mut template = request.read(|view| load_page(view, &request, users.as_ref())).await?;
+    template.tasks.extend(expiring);
     Ok(page::render_console(StatusCode::OK, &template))
 }

@@ -2,19 +2,20 @@
 
 use fluent_bundle::FluentArgs;
 use raft_store_core::{AbortError, DAY_MS, Read as _, View};
+use woad_authorization::AuthorizationResult;
 use woad_enrolment::PendingCounts;
 use woad_identity::UserId;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::events::outbox;
 use woad_identity::lifecycle::aup;
 use woad_identity::lifecycle::last_use::{self, TimestampKey};
-use woad_identity::listing::RealmLists;
+use woad_identity::listing::{ListField, RealmLists};
 use woad_identity::realms::realm::RegistrationMode;
 use woad_identity::transaction_step::OperationError;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::i18n::Lang;
 use woad_ui::support;
-use woad_ui::time_format;
+use woad_ui::{time_format, urls};
 
 use crate::identity_sources;
 use crate::users::filter;
@@ -26,6 +27,8 @@ const RECENT_LOGIN_MS: u64 = 7 * DAY_MS;
 
 /// A pending task on the dashboard.
 pub(super) struct AdminTask {
+    pub(super) tone: &'static str,
+    pub(super) icon: &'static str,
     /// The task's summary.
     pub(super) text: String,
     /// Further details; may be empty.
@@ -36,7 +39,11 @@ pub(super) struct AdminTask {
 
 impl AdminTask {
     fn new(message: String, detail: String, href: &str, button: String) -> Self {
-        Self { text: message, detail, button: Some((href.to_owned(), button)) }
+        Self { tone: "info", icon: "inbox", text: message, detail, button: Some((href.to_owned(), button)) }
+    }
+
+    fn with_icon(self, tone: &'static str, icon: &'static str) -> Self {
+        Self { tone, icon, ..self }
     }
 }
 
@@ -62,7 +69,9 @@ pub(super) fn pending_decisions(view: &View<'_>, request: &AuthenticatedRequest)
     if requests != 0 {
         let message = lang.with("overview-group-requests", "count", requests);
         let since = describe_wait(requests, waiting.oldest_group_request_at_ms);
-        tasks.push(AdminTask::new(message, since, "/requests/groups", lang.text("overview-review")));
+        tasks.push(
+            AdminTask::new(message, since, "/requests/groups", lang.text("overview-review")).with_icon("info", "group"),
+        );
     }
     if waiting.claims != 0 {
         let message = lang.with("overview-claims", "count", waiting.claims);
@@ -82,50 +91,79 @@ pub(super) fn administrator_tasks(
     }
     let lang = request.lang();
     let realm = &request.page.call.realm;
-    let mut tasks = Vec::new();
+    let mut tasks = failing_subscriptions(view, request)?;
     if last_use::get(view, &realm.key, TimestampKey::ApprovalRequested)?.is_some() {
         let detail = lang.text("overview-ends-detail");
-        tasks.push(AdminTask::new(
-            lang.text("overview-ends"),
-            detail,
-            "/overview/ends",
-            lang.text("overview-look-through"),
-        ));
+        tasks.push(
+            AdminTask::new(lang.text("overview-ends"), detail, "/overview/ends", lang.text("overview-review"))
+                .with_icon("warn", "clock"),
+        );
     }
-    let reviews = match woad_authorization::review::list(view, &realm.key, &request.caller) {
-        Ok(reviews) => reviews,
-        Err(OperationError::Rejected(_)) => Vec::new(),
-        Err(OperationError::Abort(abort)) => return Err(abort),
-    };
+    let reviews = list_or_empty(woad_authorization::review::list(view, &realm.key, &request.caller))?;
     for review in reviews.iter().filter(|review| review.held_item_count != 0) {
         let message = lang.with("reviews-needs-you", "name", review.name.as_str());
         let detail = lang.format("reviews-held-count", &crate::reports::held_counts(review));
-        tasks.push(AdminTask::new(
-            message,
-            detail,
-            &format!("/reviews?name={}", review.id),
-            lang.text("overview-decide"),
-        ));
+        tasks.push(
+            AdminTask::new(message, detail, &format!("/reviews?name={}", review.id), lang.text("overview-decide"))
+                .with_icon("warn", "shield"),
+        );
     }
     if outbox::is_email_stuck(view)? {
         let button = support::contact_href(&realm.row).map(|href| (href, lang.text("overview-ask")));
-        tasks.push(AdminTask { text: lang.text("overview-email"), detail: lang.text("overview-email-detail"), button });
+        tasks.push(AdminTask {
+            tone: "bad",
+            icon: "mail",
+            text: lang.text("overview-email"),
+            detail: lang.text("overview-email-detail"),
+            button,
+        });
     }
     for source in woad_identity_sources::list_source_views(view, realm, &request.caller)? {
         let href = identity_sources::href(&source.id);
         let detail = identity_sources::format_warnings(lang, &source).join(" ");
         if !detail.is_empty() {
             let message = lang.with("source-needs-you", "name", source.name.as_str());
-            tasks.push(AdminTask::new(message, detail, &href, lang.text("overview-review")));
+            tasks.push(
+                AdminTask::new(message, detail, &href, lang.text("overview-review")).with_icon("warn", "institute"),
+            );
         }
     }
     let allows_registration = realm.row.settings()?.registration != RegistrationMode::Off;
     if allows_registration && aup::get(view, &realm.key)?.is_none() {
         let message = lang.text("overview-aup");
         let detail = lang.text("overview-aup-detail");
-        tasks.push(AdminTask::new(message, detail, "/settings/rules", lang.text("overview-write")));
+        tasks.push(
+            AdminTask::new(message, detail, "/settings/rules", lang.text("overview-write")).with_icon("warn", "log"),
+        );
     }
     Ok(tasks)
+}
+
+/// Lists the event subscriptions whose last delivery failed, or that a restore has paused.
+fn failing_subscriptions(view: &View<'_>, request: &AuthenticatedRequest) -> Result<Vec<AdminTask>, AbortError> {
+    let lang = request.lang();
+    let mut tasks = Vec::new();
+    for subscription in list_or_empty(woad_events::list(view, request.realm(), &request.caller))? {
+        let key = match subscription.state {
+            "failing" => "overview-webhook-failing",
+            "restored" => "overview-webhook-restored",
+            _ => continue,
+        };
+        let href = urls::build("/webhooks", &[("name", subscription.id.as_str())]);
+        let message = lang.with(key, "name", subscription.id);
+        let detail = subscription.last_error.unwrap_or_default();
+        tasks.push(AdminTask::new(message, detail, &href, lang.text("overview-deliveries")).with_icon("bad", "hook"));
+    }
+    Ok(tasks)
+}
+
+/// Treats a list that the domain rejects, for example before an upgrade is finalised, as empty.
+fn list_or_empty<T>(result: AuthorizationResult<Vec<T>>) -> Result<Vec<T>, AbortError> {
+    match result {
+        Ok(items) => Ok(items),
+        Err(OperationError::Rejected(_)) => Ok(Vec::new()),
+        Err(OperationError::Abort(abort)) => Err(abort),
+    }
 }
 
 /// Builds the task for accounts that expire soon.
@@ -135,22 +173,28 @@ pub(super) fn expiring_accounts(
     reader: ReadAccess<'_, View<'_>>,
     lists: &RealmLists,
 ) -> Result<Option<AdminTask>, AbortError> {
-    let expiring_users = filter::expiring_query(now_ms).select_all(&lists.users);
-    let count = expiring_users.len();
+    let query = filter::expiring_query(now_ms);
+    let ending_before = |ms| lists.users.count_earlier(ListField::EndTime, ms);
+    let mut count =
+        query.end_time_range.as_ref().map_or(0, |range| ending_before(range.end) - ending_before(range.start));
+    let mut used = 0;
+    // With more accounts, none is examined, so the count includes those that are suspended.
+    if count <= MAX_ACTIVITY_LOOKUPS {
+        let expiring_users = query.select_all(&lists.users);
+        count = expiring_users.len();
+        for (id, _) in lists.users.rows(Some(&expiring_users)) {
+            used += usize::from(
+                reader.last_login(UserId(id))?.is_some_and(|last| last.plus_ms(RECENT_LOGIN_MS).0 > now_ms),
+            );
+        }
+    }
     if count == 0 {
         return Ok(None);
     }
-    let mut used = 0;
-    // With more accounts, the lookup is not worth the time.
-    for (id, _) in lists.users.rows(Some(&expiring_users)).take(if count > MAX_ACTIVITY_LOOKUPS {
-        0
-    } else {
-        MAX_ACTIVITY_LOOKUPS
-    }) {
-        used +=
-            usize::from(reader.last_login(UserId(id))?.is_some_and(|last| last.plus_ms(RECENT_LOGIN_MS).0 > now_ms));
-    }
     let detail = if used == 0 { String::new() } else { lang.with("overview-accounts-used", "count", used) };
-    let message = lang.with("overview-accounts", "count", count);
-    Ok(Some(AdminTask::new(message, detail, "/people?only=ending", lang.text("overview-look-through"))))
+    let message = lang.format_count("overview-accounts", count);
+    Ok(Some(
+        AdminTask::new(message, detail, "/people?only=ending", lang.text("overview-view-users"))
+            .with_icon("warn", "clock"),
+    ))
 }

@@ -2,6 +2,7 @@ use std::time::Duration;
 
 use raft_store_core::{DAY, DAY_MS, Read as _, Timestamp};
 use woad_enrolment::{account_expiry, group_request};
+use woad_identity::authentication::factor::{AuthenticatorApp, SecondFactors, UserFactors};
 use woad_identity::authentication::session::{self, Amr, SessionParams};
 use woad_identity::authentication::signin::{self, NewSession, PasswordProof, SignInProgress};
 use woad_identity::events::stats::{self, UsageCounter, UsageCounts, WINDOW_DAYS};
@@ -15,21 +16,58 @@ use woad_identity::users::user;
 use woad_identity::{Caller, GroupId, RequestId, UserId};
 use woad_test_realm::NOW_MS;
 
-use crate::testing::{BEN, ConsoleFixture, MIRA, PageExt, vo};
+use crate::testing::{BEN, Browser, ConsoleFixture, MIRA, PageExt, vo};
 
 const CLEO: UserId = UserId([0xc1; 16]);
+
+/// Returns Ada's browser, in which the checklist is hidden.
+async fn hide_checklist(fixture: &ConsoleFixture) -> Browser<'_> {
+    let ada = fixture.browser("ada");
+    assert_eq!(ada.open_and_submit("/overview", &[("checklist", "hide")]).await.status, 303);
+    ada
+}
 
 #[tokio::test]
 async fn dashboard_without_tasks_has_no_list() {
     let fixture = ConsoleFixture::new();
-    let page = fixture.browser("ada").get("/overview").await;
-    assert!(page.contains_text("<h1>Nothing needs you today</h1>"), "{}", page.text);
-    assert!(
-        !page.contains_text("class=\"needs\"") && !page.contains_text("class=\"figures\""),
-        "empty sections are hidden: {}",
-        page.text
-    );
-    assert!(page.contains_text("What changed"));
+    let page = hide_checklist(&fixture).await.get("/overview").await;
+    assert!(page.contains_text("Nothing needs attention") && page.contains_text("Recent activity"), "{}", page.text);
+    assert!(!page.contains_text("id=\"need-") && !page.contains_text("class=\"chart\""), "{}", page.text);
+}
+
+#[tokio::test]
+async fn checklist_follows_the_realm_until_it_is_hidden_or_established() {
+    const TITLE: &str = "Set up your realm";
+    let fixture = ConsoleFixture::new();
+    let ada = hide_checklist(&fixture).await;
+    assert!(!ada.get("/overview").await.contains_text(TITLE));
+    ada.open_and_submit("/overview", &[("checklist", "show")]).await;
+    let page = ada.get("/overview").await;
+    assert!(page.contains_text("1 of 7 done") && !page.contains_text("Nothing needs"), "{}", page.text);
+    assert_eq!(woad_test_realm::accessible_names::find_ambiguous_names(&page.text), Vec::<String>::new());
+    fixture.insert_robot_client();
+    assert!(ada.get("/overview").await.contains_text("2 of 7 done"));
+    fixture.run_operation(|tx| admin_role::grant_permanently(tx, &vo(), Role::Auditor, MIRA, &Caller::system()));
+    let page = fixture.browser("mira").get("/overview").await;
+    assert!(![TITLE, "Invite users", "Add application"].iter().any(|text| page.contains_text(text)), "{}", page.text);
+    for number in 1..=7 {
+        fixture.create_user(&format!("user{number}"), UserId([number; 16]));
+    }
+    assert!(!ada.get("/overview").await.contains_text(TITLE));
+}
+
+#[tokio::test]
+async fn user_tiles_follow_new_users_and_their_factors() {
+    let fixture = ConsoleFixture::new();
+    fixture.advance_time(DAY * 31);
+    let ada = hide_checklist(&fixture).await;
+    fixture.create_user("cleo", CLEO);
+    let factors = UserFactors { app: Some(AuthenticatorApp::default()), ..UserFactors::default() };
+    fixture.commit(|tx| tx.put::<SecondFactors>((vo(), MIRA), factors.clone()).unwrap().unwrap());
+    let page = ada.get("/overview").await;
+    assert!(page.contains_text("1 new in 30 days") && page.contains_text(">25%<"), "{}", page.text);
+    fixture.commit(|tx| assert!(tx.delete::<SecondFactors>(&(vo(), MIRA)).unwrap()));
+    assert!(ada.get("/overview").await.contains_text("0 users have a second factor"));
 }
 
 /// Makes Ben request to join a group, and sets his account to expire in a week.
@@ -59,16 +97,12 @@ async fn each_role_sees_what_it_can_act_on() {
     for (role, user) in [(Role::UserAdministrator, MIRA), (Role::ClientAdministrator, CLEO)] {
         fixture.run_operation(|tx| admin_role::grant_permanently(tx, &vo(), role, user, &Caller::system()));
     }
-    let request = "One member wants to join a group";
-    let account = "One account ends within two weeks";
-    let run = "Many accounts or applications are about to end at once";
-    for (name, title, reader) in [
-        ("ada", "Three things need you", &[request, run, account][..]),
-        ("mira", "Two things need you", &[request, account]),
-        ("cleo", "Nothing needs you today", &[]),
-    ] {
+    let request = "1 group request is waiting";
+    let account = "1 account expires within two weeks";
+    let run = "Many accounts or applications are about to expire";
+    for (name, reader) in [("ada", &[request, run, account][..]), ("mira", &[request, account]), ("cleo", &[])] {
         let page = fixture.browser(name).get("/overview").await;
-        assert!(page.contains_text(&format!("<h1>{title}</h1>")), "{name}: {}", page.text);
+        assert_eq!(page.text.matches("id=\"need-").count(), reader.len(), "{name}: {}", page.text);
         for message in [request, run, account] {
             assert_eq!(page.contains_text(message), reader.contains(&message), "{name}: {message}");
         }
@@ -83,7 +117,7 @@ async fn each_role_sees_what_it_can_act_on() {
 
 /// Records the counts of one node for a past day.
 fn record_usage(fixture: &ConsoleFixture, node: u64, days_ago: u64, sign_ins: u64, tokens: u64) {
-    let mut counted = UsageCounts { sign_ins, tokens, ..UsageCounts::default() };
+    let mut counted = UsageCounts { sign_ins, tokens, failed_sign_ins: 1, ..UsageCounts::default() };
     // Each sign-in is by a user who had not signed in for a long time.
     counted.users[WINDOW_DAYS - 1] = sign_ins;
     let day = stats::day_number(Timestamp(NOW_MS - days_ago * DAY_MS));
@@ -96,25 +130,22 @@ async fn stats_of_two_nodes_are_summed_and_compared_with_previous_period() {
     for (node, days_ago, sign_ins, tokens) in [(1, 1, 3, 1_000), (2, 1, 4, 200), (2, 3, 2, 34)] {
         record_usage(&fixture, node, days_ago, sign_ins, tokens);
     }
-    let ada = fixture.browser("ada");
+    let ada = hide_checklist(&fixture).await;
     let page = ada.get("/overview").await;
-    assert!(page.contains_text("<strong>9</strong> <span class=\"quiet small\">sign-ins</span>"), "{}", page.text);
-    assert!(
-        page.contains_text("of 3 people signed in") && page.contains_text("<strong>1,234</strong>"),
-        "{}",
-        page.text
-    );
-    record_usage(&fixture, 1, 28, 18, 1_234);
+    for text in [">9 in the last 30 days<", ">1,234 in the last 30 days<", ">25%<", "Highest on 14 Jan", "bar second"] {
+        assert!(page.contains_text(text), "{text}: {}", page.text);
+    }
+    record_usage(&fixture, 1, 59, 18, 1_234);
     let page = ada.get("/overview").await;
     assert!(
-        page.contains_text("sign-ins, 50% fewer than before") && page.contains_text("about as many as before"),
+        page.contains_text("30 days, 50% fewer than before") && page.contains_text("about as many as before"),
         "{}",
         page.text
     );
 }
 
 #[tokio::test]
-async fn a_day_counts_once_it_is_over() {
+async fn today_counts_and_a_day_leaves_the_period_after_thirty_days() {
     let fixture = ConsoleFixture::new();
     let midnight = Timestamp(NOW_MS - NOW_MS % DAY_MS);
     let before = Timestamp(midnight.0 - 1_000);
@@ -122,11 +153,10 @@ async fn a_day_counts_once_it_is_over() {
     assert_eq!(stats::flush_delay(before), Duration::from_secs(1), "a node writes at the end of the day");
     assert_eq!(stats::flush_delay(midnight), Duration::from_secs(300));
     record_usage(&fixture, 1, 0, 5, 5);
-    let ada = fixture.browser("ada");
-    assert!(!ada.get("/overview").await.contains_text("sign-ins"));
+    record_usage(&fixture, 1, 29, 2, 2);
+    assert!(fixture.browser("ada").get("/overview").await.contains_text(">7 in the last 30 days"));
     fixture.advance_time(Duration::from_millis(DAY_MS - NOW_MS % DAY_MS));
-    let ada = fixture.browser("ada");
-    assert!(ada.get("/overview").await.contains_text("<strong>5</strong> <span class=\"quiet small\">sign-ins"));
+    assert!(fixture.browser("ada").get("/overview").await.contains_text(">5 in the last 30 days"));
 }
 
 /// Signs a user in, as the login page does.
@@ -199,11 +229,11 @@ fn expire_accounts(fixture: &ConsoleFixture) {
 #[tokio::test]
 async fn approval_covers_only_the_expiries_shown() {
     let fixture = ConsoleFixture::new();
-    assert!(fixture.browser("ada").get("/overview/ends").await.contains_text("Nobody waits for your agreement"));
+    assert!(fixture.browser("ada").get("/overview/ends").await.contains_text("No expiries await approval"));
     expire_accounts(&fixture);
     let ada = fixture.browser("ada");
     let first = ada.get("/overview/ends").await;
-    assert!(first.contains_text("2 accounts and applications are about to end"), "{}", first.text);
+    assert!(first.contains_text("2 accounts and applications are about to expire"), "{}", first.text);
     let keep_response = ada.submit_form("/overview/ends", &first, &[("keep", &format!("account/{MIRA}"))]).await;
     let keep_response = ada.get(keep_response.headers["location"].to_str().unwrap()).await;
     assert!(
@@ -218,5 +248,5 @@ async fn approval_covers_only_the_expiries_shown() {
     let approved = ada.submit_form("/overview/ends", &again, &[]).await;
     let overview = ada.get(approved.headers["location"].to_str().unwrap()).await;
     assert!(overview.contains_text("One account or application ends now."), "{}", overview.text);
-    assert!(ada.get("/overview/ends").await.contains_text("Nobody waits for your agreement"));
+    assert!(ada.get("/overview/ends").await.contains_text("No expiries await approval"));
 }

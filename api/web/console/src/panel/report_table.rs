@@ -4,6 +4,8 @@ use std::time::Duration;
 
 use raft_store_core::StoreError;
 use serde_json::Value;
+use time::OffsetDateTime;
+use time::format_description::well_known::Rfc3339;
 use woad_admin_api::csv;
 use woad_authorization::report::{self, ReportParameters, ReportTable, RunningReport};
 use woad_http::run_in_steps;
@@ -11,6 +13,7 @@ use woad_identity::DomainError;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::i18n::Lang;
+use woad_ui::{chart, expiry_date, time_format};
 
 use super::domain::query;
 use super::parts::{PanelPart, TableCell, build_table};
@@ -19,6 +22,8 @@ use super::parts::{PanelPart, TableCell, build_table};
 const TIMEOUT: Duration = Duration::from_secs(50);
 /// The maximum number of rows held in memory for a page or a download.
 const MAX_ROWS: usize = 500_000;
+/// The number of steps after which a page ends even if it is not full, so that its cost does not grow with the realm.
+const MAX_PAGE_STEPS: usize = 400;
 
 /// The columns that pages show, each with its message key. IDs and codes appear only in downloads.
 const COLUMNS: &[(&str, &str)] = &[
@@ -38,8 +43,6 @@ const COLUMNS: &[(&str, &str)] = &[
     ("name", "column-name"),
     ("last_used", "column-last-used"),
     ("created", "column-created"),
-    ("finding", "column-finding"),
-    ("cure", "column-remedy"),
     ("role", "column-role"),
     ("holder", "column-holder"),
     ("answer", "column-answer"),
@@ -60,26 +63,6 @@ const VALUE_LABELS: &[(&str, &str)] = &[
     ("true", "word-true"),
     ("false", "word-false"),
 ];
-/// Each weakness, with the message keys for its finding and its remedy.
-const WEAKNESSES: &[(&str, [&str; 2])] = &[
-    ("no-second-factor", ["weak-no-second-factor", "weak-no-second-factor-remedy"]),
-    ("one-administrator", ["weak-one-administrator", "weak-one-administrator-remedy"]),
-    ("password-grant", ["weak-password-grant", "weak-password-grant-remedy"]),
-    ("no-pkce", ["weak-no-pkce", "weak-no-pkce-remedy"]),
-    ("plain-http", ["weak-plain-http", "weak-plain-http-remedy"]),
-    ("long-tokens", ["weak-long-tokens", "weak-long-tokens-remedy"]),
-    ("old-secret", ["weak-old-secret", "weak-old-secret-remedy"]),
-    ("power-by-secret", ["weak-power-by-secret", "weak-power-by-secret-remedy"]),
-    ("owner-exempt", ["weak-owner-exempt", "weak-owner-exempt-remedy"]),
-    ("wlcg-algorithm", ["weak-wlcg-algorithm", "weak-wlcg-algorithm-remedy"]),
-    ("all-roles", ["weak-all-roles", "weak-all-roles-remedy"]),
-    ("unverified-sector", ["weak-unverified-sector", "weak-unverified-sector-remedy"]),
-    ("unresolved-reference", ["weak-unresolved-reference", "weak-unresolved-reference-remedy"]),
-    ("ineffective-policy", ["weak-ineffective-policy", "weak-ineffective-policy-remedy"]),
-    ("parents-open", ["weak-parents-open", "weak-parents-open-remedy"]),
-    ("local-password", ["weak-local-password", "weak-local-password-remedy"]),
-];
-
 enum RunReportError {
     Store(StoreError),
     Domain(DomainError),
@@ -100,11 +83,26 @@ impl From<DomainError> for RunReportError {
 /// Runs a report to completion, or until the time limit.
 pub(crate) async fn complete_report(
     request: &AuthenticatedRequest,
-    mut report: RunningReport,
+    report: RunningReport,
 ) -> Result<Result<ReportTable, DomainError>, PageError> {
+    run_steps(request, report, None).await
+}
+
+async fn run_steps(
+    request: &AuthenticatedRequest,
+    mut report: RunningReport,
+    page_size: Option<usize>,
+) -> Result<Result<ReportTable, DomainError>, PageError> {
+    let mut steps = 0;
+    let mut next_row_limit = move || {
+        steps += 1;
+        page_size.map_or(MAX_ROWS, |size| if steps < MAX_PAGE_STEPS { size } else { 0 })
+    };
     let store_request = request.page.call.context.store_request();
-    match run_in_steps(&request.page.services.store, &store_request, TIMEOUT, |view| Ok(report.step(view, MAX_ROWS)?))
-        .await
+    match run_in_steps(&request.page.services.store, &store_request, TIMEOUT, |view| {
+        Ok(report.step(view, next_row_limit())?)
+    })
+    .await
     {
         Ok(()) => Ok(Ok(report.into_table())),
         Err(RunReportError::Domain(rejection)) => Ok(Err(rejection)),
@@ -118,8 +116,18 @@ pub(crate) async fn run_report(
     name: &str,
     parameters: &ReportParameters,
 ) -> Result<Result<ReportTable, DomainError>, PageError> {
+    run_report_page(request, name, parameters, None).await
+}
+
+/// Like [`run_report`]. With a page size, it stops at the first cursor after that many rows or [`MAX_PAGE_STEPS`].
+pub(crate) async fn run_report_page(
+    request: &AuthenticatedRequest,
+    name: &str,
+    parameters: &ReportParameters,
+    page_size: Option<usize>,
+) -> Result<Result<ReportTable, DomainError>, PageError> {
     match query(request, |view| report::start(view, request.realm(), name, parameters, &request.caller)).await? {
-        Ok(started) => complete_report(request, started).await,
+        Ok(started) => run_steps(request, started, page_size).await,
         Err(error) => Ok(Err(error)),
     }
 }
@@ -135,21 +143,35 @@ pub(crate) fn cell_text(table: &ReportTable, row: &[Value], column: &str) -> Str
         .unwrap_or_default()
 }
 
-fn display_cell(lang: Lang, table: &ReportTable, row: &[Value], column: &str) -> TableCell {
+/// Formats a report's day or timestamp in the reader's language.
+fn format_time(lang: Lang, text: &str) -> Option<String> {
+    let time = match OffsetDateTime::parse(text, &Rfc3339) {
+        Ok(timestamp) => time_format::format_date_time(lang, u64::try_from(timestamp.unix_timestamp()).ok()? * 1000),
+        Err(_) => time_format::format_expiry_date(lang, expiry_date::parse_end_of_day(text)?),
+    };
+    Some(time.text)
+}
+
+/// Formats a cell for display.
+pub(crate) fn display_cell(lang: Lang, table: &ReportTable, row: &[Value], column: &str) -> TableCell {
     let text = cell_text(table, row, column);
-    let code = cell_text(table, row, "code");
-    let weakness = WEAKNESSES.iter().find(|(known, _)| *known == code).map(|(_, keys)| keys);
-    match (column, weakness) {
-        ("finding", Some([key, _])) | ("cure", Some([_, key])) => lang.text(key).into(),
-        ("kind" | "holder" | "answer" | "active", _) => {
-            VALUE_LABELS.iter().find(|(value, _)| *value == text).map_or(text, |(_, key)| lang.text(key)).into()
+    let formatted = match column {
+        "kind" | "holder" | "answer" | "active" => {
+            VALUE_LABELS.iter().find(|(value, _)| *value == text).map(|(_, key)| lang.text(key))
         }
-        ("user_name", _) if text.is_empty() => cell_text(table, row, "user_id").into(),
-        ("starts" | "ends" | "created" | "last_used" | "answered", _) => {
-            text.replace('T', " ").replace('Z', " UTC").into()
-        }
-        _ => text.into(),
-    }
+        "user_name" if text.is_empty() => Some(cell_text(table, row, "user_id")),
+        "last_used" if text.is_empty() => Some(lang.text("clients-never")),
+        "day" | "starts" | "ends" | "created" | "last_used" | "answered" => format_time(lang, &text),
+        "people" | "sign_ins" | "tokens" => text.parse().ok().map(|total| chart::format_total(lang, total)),
+        _ => None,
+    };
+    formatted.unwrap_or(text).into()
+}
+
+/// Returns the name and the message key of each column to display.
+pub(crate) fn visible_columns(data: &ReportTable, hidden_columns: &[&str]) -> Vec<(&'static str, &'static str)> {
+    let names = data.columns.iter().filter(|name| !hidden_columns.contains(*name));
+    names.filter_map(|name| COLUMNS.iter().find(|(known, _)| known == name)).copied().collect()
 }
 
 /// Builds the last cell of a row.
@@ -163,14 +185,7 @@ pub(crate) fn render_table(
     hidden_columns: &[&str],
     button_cell: Option<ButtonCellFn<'_>>,
 ) -> Vec<PanelPart> {
-    let is_shown = |name: &&str| !hidden_columns.contains(name);
-    let columns: Vec<_> = data
-        .columns
-        .iter()
-        .copied()
-        .filter(is_shown)
-        .filter_map(|name| COLUMNS.iter().find(|(known, _)| *known == name))
-        .collect();
+    let columns = visible_columns(data, hidden_columns);
     let headers: Vec<&str> = columns.iter().map(|(_, key)| *key).chain(button_cell.map(|_| "column-step")).collect();
     let rows = data.rows.iter().map(|row| {
         columns

@@ -3,7 +3,9 @@
 
 use axum::response::Response;
 use fluent_bundle::FluentArgs;
+use raft_store_core::{AbortError, View};
 use serde_json::Value;
+use woad_authorization::report::ReportTable;
 use woad_authorization::review::{self, AccessReviewView, CreateAccessReviewRequest, ReviewDecision};
 use woad_http::Services;
 use woad_http::page::PageCall;
@@ -17,15 +19,20 @@ use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;
 use woad_ui::menu::MenuSection;
-use woad_ui::{time_format, urls};
+use woad_ui::picker::PickerKind;
+use woad_ui::{pagination, time_format, urls};
 
 use super::export;
+use super::rows::build_cell;
 use crate::panel::{
     self, ActionButton, Panel, PanelForm, PanelPart, TableCell, build_table, cell_text, checkbox_input, field_value,
     optional_input, optional_value, required_input,
 };
+use crate::picker;
 
 const PATH: &str = "/reviews";
+/// Each item has two forms, so more would make a page too large.
+const ITEMS_PER_PAGE: usize = 40;
 
 fn href(id: &str) -> String {
     urls::build(PATH, &[("name", id)])
@@ -57,12 +64,16 @@ fn list_panel(request: &AuthenticatedRequest, reviews: &[AccessReviewView], can_
         ]
     };
     let mut parts = build_table(lang, &["column-name", "column-access", "panel-state"], reviews.iter().map(build_row));
+    if reviews.is_empty() {
+        parts = vec![PanelPart::Empty(lang.text("reviews-none"))];
+    }
     if can_manage {
         let inputs = vec![
             required_input(lang, "called", ["column-name", ""], ""),
-            optional_input(lang, "application", ["panel-application", "reviews-about-hint"], ""),
-            optional_input(lang, "group", ["panel-group", ""], ""),
-            required_input(lang, "ends", ["panel-last-day", "panel-day-hint"], ""),
+            optional_input(lang, "application", ["column-client-id", "reviews-about-hint"], "")
+                .into_picker(PickerKind::Application),
+            optional_input(lang, "group", ["report-group", ""], "").into_picker(PickerKind::Group),
+            required_input(lang, "ends", ["panel-last-day", ""], "").into_date(),
             checkbox_input(lang, "withdraw", ["reviews-revoke-unanswered", ""]),
         ];
         parts.extend([
@@ -70,7 +81,14 @@ fn list_panel(request: &AuthenticatedRequest, reviews: &[AccessReviewView], can_
             PanelPart::Form(PanelForm::post(request, "new", inputs, "reviews-begin")),
         ]);
     }
-    Panel { title: lang.text("reviews-title"), notes: vec![lang.text("reviews-intro")], parts, ..Panel::default() }
+    let back_link = can_manage.then(|| ("/reports", lang.text("menu-reports")));
+    Panel {
+        title: lang.text("reviews-title"),
+        back_link,
+        notes: vec![lang.text("reviews-intro")],
+        parts,
+        ..Panel::default()
+    }
 }
 
 /// Returns the message arguments for a held campaign.
@@ -91,22 +109,91 @@ fn build_controls(request: &AuthenticatedRequest, campaign: &AccessReviewView) -
         parts.push(PanelPart::Warning(lang.text("reviews-restored")));
     }
     if campaign.can_control {
-        let ends = vec![required_input(lang, "ends", ["panel-last-day", "panel-day-hint"], "")];
-        parts
-            .push(PanelPart::Form(PanelForm::post(request, "extend", ends, "reviews-extend").with_hidden("name", &id)));
+        let ends = vec![required_input(lang, "ends", ["panel-last-day", ""], "").into_date()];
+        parts.push(PanelPart::Heading(lang.text("reviews-manage")));
         let approve =
             (campaign.held_item_count != 0).then(|| ActionButton::new(lang.text("reviews-approve"), "approve", &id));
         let cancel = ActionButton::new(lang.text("reviews-cancel"), "cancel", &id);
         parts.push(PanelPart::Buttons(approve.into_iter().chain([cancel]).collect()));
+        parts
+            .push(PanelPart::Form(PanelForm::post(request, "extend", ends, "reviews-extend").with_hidden("name", &id)));
     }
     parts
+}
+
+/// Builds the buttons that confirm or revoke one item.
+fn build_buttons(request: &AuthenticatedRequest, id: &str, items: &ReportTable, row: &[Value]) -> TableCell {
+    let [kind, holder, holder_name, role, decision] =
+        ["holder", "id", "name", "role", "answer"].map(|column| cell_text(items, row, column));
+    let fields = [(if kind == "user" { "user" } else { "group" }, holder.as_str()), ("role", role.as_str())];
+    let is_own = UserId::parse(&holder) == Ok(request.user_id());
+    let offered = [
+        ("reviews-keep", "keep", decision.is_empty() && !is_own),
+        ("reviews-revoke", "withdraw", decision != "withdrawn"),
+    ];
+    let buttons = offered.into_iter().filter(|(.., is_offered)| *is_offered).map(|(key, action, _)| {
+        ActionButton::new(request.lang().text(key), action, id).with_target(&format!("{holder_name} {role}"), &fields)
+    });
+    TableCell::buttons(buttons.collect())
+}
+
+/// Builds the card with the progress of a campaign and one page of its items.
+fn build_items(
+    view: &View<'_>,
+    request: &AuthenticatedRequest,
+    campaign: &AccessReviewView,
+    items: &ReportTable,
+) -> Result<Vec<PanelPart>, AbortError> {
+    let lang = request.lang();
+    let id = campaign.id.to_string();
+    let hidden_columns: &[&str] =
+        if campaign.group.is_some() { &["role", "holder", "answered"] } else { &["answered"] };
+    let columns = panel::visible_columns(items, hidden_columns);
+    let headers: Vec<&str> =
+        columns.iter().map(|(_, key)| *key).chain(campaign.can_decide.then_some("column-step")).collect();
+    let total = items.rows.len();
+    let from = pagination::row_range(&request.page.call).start.min(total);
+    let mut table = Vec::new();
+    for row in items.rows.iter().skip(from).take(ITEMS_PER_PAGE) {
+        let cells = columns.iter().map(|(column, _)| build_cell(view, request, items, row, column));
+        let buttons = campaign.can_decide.then(|| Ok(build_buttons(request, &id, items, row)));
+        table.push(cells.chain(buttons).collect::<Result<Vec<_>, _>>()?);
+    }
+    let answered = items.rows.iter().filter(|row| !cell_text(items, row, "answer").is_empty()).count();
+    let progress =
+        FluentArgs::from_iter([("answered", lang.format_number(answered)), ("total", lang.format_number(total))]);
+    let mut parts = vec![PanelPart::Heading(lang.format("reviews-progress", &progress))];
+    if !items.complete {
+        parts.push(PanelPart::Warning(lang.with("report-partial", "total", lang.format_number(total))));
+    }
+    parts.extend(build_table(lang, &headers, table.into_iter()));
+    let url_with = |name: &str, value: &str| urls::build(PATH, &[("name", id.as_str()), (name, value)]);
+    let page_link = |start: usize, key: &str| (url_with("from", &start.to_string()), lang.text(key));
+    let mut links = export::download_links(lang, |format| url_with("as", format));
+    links.extend((from > 0).then(|| page_link(from.saturating_sub(ITEMS_PER_PAGE), "paging-before")));
+    links.extend((from + ITEMS_PER_PAGE < total).then(|| page_link(from + ITEMS_PER_PAGE, "paging-next")));
+    parts.push(PanelPart::Links(links));
+    Ok(parts)
+}
+
+/// Lists the campaigns for display, with the name of each client in place of its ID.
+async fn list_reviews(request: &AuthenticatedRequest) -> Result<Vec<AccessReviewView>, PageError> {
+    let listed = panel::query(request, |view| {
+        let mut reviews = review::list(view, request.realm(), &request.caller)?;
+        for client in reviews.iter_mut().filter_map(|campaign| campaign.client_id.as_mut()) {
+            if let Some(name) = picker::find_client_name(request, view, client)? {
+                *client = name;
+            }
+        }
+        Ok(reviews)
+    });
+    Ok(listed.await?.unwrap_or_default())
 }
 
 async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) -> Result<Response, PageError> {
     let lang = request.lang();
     let not_found = || request.page.fail(PageErrorKind::NotFound);
-    let reviews =
-        panel::query(request, |view| review::list(view, request.realm(), &request.caller)).await?.unwrap_or_default();
+    let reviews = list_reviews(request).await?;
     let panel = if id.is_empty() {
         list_panel(request, &reviews, request.read(|view| request.has_permission(view, Permission::Administer)).await?)
     } else {
@@ -121,31 +208,9 @@ async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
         let mut rows = std::mem::take(&mut items.rows);
         rows.sort_by_cached_key(|row| (cell_text(&items, row, "answer"), cell_text(&items, row, "name")));
         items.rows = rows;
-        let build_buttons = |row: &[Value]| {
-            let [kind, holder, holder_name, role, decision] =
-                ["holder", "id", "name", "role", "answer"].map(|column| cell_text(&items, row, column));
-            let fields = [(if kind == "user" { "user" } else { "group" }, holder.as_str()), ("role", role.as_str())];
-            let is_own = request.caller.user_id().is_some_and(|request| request.to_string() == holder);
-            let offered = [
-                ("reviews-keep", "keep", decision.is_empty() && !is_own),
-                ("app-roles-revoke", "withdraw", decision != "withdrawn"),
-            ];
-            let offered = offered.into_iter().filter(|(.., is_offered)| *is_offered);
-            TableCell::buttons(
-                offered
-                    .map(|(key, action, _)| {
-                        ActionButton::new(lang.text(key), action, id)
-                            .with_target(&format!("{holder_name} {role}"), &fields)
-                    })
-                    .collect(),
-            )
-        };
-        let hidden_columns: &[&str] =
-            if campaign.group.is_some() { &["role", "holder", "answered"] } else { &["answered"] };
-        let mut parts =
-            panel::render_table(lang, &items, hidden_columns, campaign.can_decide.then_some(&build_buttons));
-        parts.push(export::download_links(lang, PATH, &[("name", id)]));
-        parts.splice(0..0, build_controls(request, campaign));
+        let mut parts = request.read(|view| build_items(view, request, campaign, &items)).await?;
+        parts.extend(build_controls(request, campaign));
+        parts.sort_by_key(|part| !matches!(part, PanelPart::Warning(_)));
         let will_revoke = campaign.revokes_unanswered && matches!(campaign.state, "collecting" | "open");
         let notes = [subject_label(lang, campaign), state_label(lang, campaign)]
             .into_iter()
@@ -222,8 +287,8 @@ async fn conclude(request: &AuthenticatedRequest, number: u64, approves: bool) -
     let id = number.to_string();
     let lang = request.lang();
     if !request.has_confirmed(&id) {
-        let reviews = panel::query(request, |view| review::list(view, request.realm(), &request.caller)).await?;
-        let campaign = reviews.unwrap_or_default().into_iter().find(|campaign| campaign.id == number);
+        let reviews = list_reviews(request).await?;
+        let campaign = reviews.into_iter().find(|campaign| campaign.id == number);
         let campaign = campaign.ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
         let (title, effect) = if approves {
             (lang.text("reviews-approve"), lang.format("reviews-approve-text", &held_counts(&campaign)))

@@ -5,10 +5,8 @@ use axum::response::{IntoResponse as _, Response};
 use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION};
 use woad_admin_api::csv::value_to_text;
 use woad_authorization::report::ReportTable;
+use woad_ui::csv;
 use woad_ui::i18n::Lang;
-use woad_ui::{csv, urls};
-
-use crate::panel::PanelPart;
 
 /// Returns the report in the format given by the `as` parameter. A partial report is marked in the file name and, for
 /// CSV, in the last row.
@@ -39,8 +37,7 @@ pub(super) fn download(format: &str, name: &str, table: &ReportTable) -> Option<
     }
 }
 
-/// Builds the CSV and JSON download links for the page at this path and query.
-pub(super) fn download_links(lang: Lang, path: &str, query: &[(&str, &str)]) -> PanelPart {
-    let export_link = |(format, key)| (urls::build(path, &[query, &[("as", format)]].concat()), lang.text(key));
-    PanelPart::Links([("csv", "paging-csv"), ("json", "report-json")].map(export_link).into())
+/// Builds the URL and label of the CSV and JSON downloads. `to_url` receives the value of the `as` parameter.
+pub(super) fn download_links(lang: Lang, to_url: impl Fn(&str) -> String) -> Vec<(String, String)> {
+    [("csv", "paging-csv"), ("json", "report-json")].map(|(format, key)| (to_url(format), lang.text(key))).into()
 }

@@ -1,58 +1,113 @@
-//! `GET /reports` and `/reports/{name}`: lists the reports, and shows one report.
+//! `GET /reports/{name}`: shows one page of a report, or returns all of it as a file.
 
+use askama::Template;
 use axum::response::Response;
-use woad_http::page::PageCall;
-use woad_http::page::PageErrorKind;
+use http::StatusCode;
+use raft_store_core::{AbortError, Read as _, View};
+use woad_authorization::report::ReportTable;
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
-use woad_ui::expiry_date;
 use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
+use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
+use woad_ui::pagination::{self, Pagination};
+use woad_ui::{page, urls};
 
+use super::catalogue::{self, ReportEntry};
 use super::export;
-use crate::panel::{self, Panel, PanelForm, PanelPart, TableCell, build_table, optional_input};
+use super::form::{DAY, ReportForm};
+use super::rows::{self, UsageChart};
+use super::weaknesses::Weakness;
+use crate::panel::{self, TableCell};
 use crate::path::ReportPath;
+use crate::picker;
 
-/// The fields of a report's form, each with the message keys for its label and hint.
-type ReportFormFields = &'static [(&'static str, [&'static str; 2])];
+#[derive(Template)]
+#[template(path = "report.html")]
+struct ReportPage {
+    layout: PageLayout,
+    report: &'static ReportEntry,
+    form: ReportForm,
+    errors: FormErrors,
+    /// An error that belongs to no field.
+    failure: Option<String>,
+    result: Option<ReportResult>,
+}
 
-const DAYS: ReportFormFields = &[("days", ["report-days", ""])];
-const ACCESS: ReportFormFields = &[
-    ("user", ["panel-user", "report-one-hint"]),
-    ("group", ["panel-group", ""]),
-    ("application", ["panel-application", ""]),
-    ("role", ["column-role", ""]),
-    ("scope", ["word-scope", ""]),
-    ("on", ["report-on", "panel-day-hint"]),
-];
-/// Each report's name, title, explanation and form fields. The last one is linked only from a subscription's page.
-const REPORTS: [(&str, &str, &str, ReportFormFields); 7] = [
-    ("access", "report-access", "report-access-intro", ACCESS),
-    ("weak", "report-weak", "report-weak-intro", &[]),
-    ("usage", "report-usage", "report-usage-intro", DAYS),
-    ("tokens", "report-tokens", "report-tokens-intro", DAYS),
-    ("unused-accounts", "report-unused-accounts", "report-unused-intro", DAYS),
-    ("unused-clients", "report-unused-clients", "report-unused-intro", DAYS),
-    ("refused-people", "report-rejected-users", "report-rejected-users-intro", &[("receiver", ["column-name", ""])]),
-];
+/// One page of a report's rows.
+struct ReportResult {
+    /// The warning that rows may be missing.
+    warning: Option<String>,
+    charts: Vec<UsageChart>,
+    weaknesses: Vec<Weakness>,
+    headers: Vec<String>,
+    /// The cells of each row, and its number of tokens.
+    rows: Vec<(Vec<TableCell>, u64)>,
+    /// The number of tokens that fills a row's bar; `None` if the rows have no bars.
+    bar_maximum: Option<u64>,
+    downloads: Vec<(String, String)>,
+    paging: Pagination,
+}
 
-pub(super) async fn index(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let request = AuthenticatedRequest::for_page(services, call).await?;
-    request.read(|view| request.authorize_read(view, Permission::ReadRealm).map(drop)).await?;
+/// Builds the links to other pages. `after` selects a batch of rows, which may exceed a page, and `from` a page in it.
+fn build_paging(lang: Lang, call: &PageCall, table: &ReportTable) -> Pagination {
+    let after = call.query.get("after").unwrap_or_default();
+    if after.is_empty() && table.next.is_none() {
+        return Pagination::new(lang, call, table.rows.len());
+    }
+    let range = pagination::row_range(call);
+    let url_at = |from: usize| urls::with_parameters(call, &[("after", after), ("from", &from.to_string())]);
+    let mut paging = Pagination::from_cursor(call, table.next.as_deref());
+    if range.start > 0 {
+        paging.before = Some(url_at(range.start.saturating_sub(range.len())));
+    }
+    if range.end < table.rows.len() {
+        paging.next = Some(url_at(range.end));
+    }
+    paging
+}
+
+fn build_result(
+    view: &View<'_>,
+    request: &AuthenticatedRequest,
+    name: &str,
+    table: &ReportTable,
+) -> Result<ReportResult, AbortError> {
     let lang = request.lang();
-    let report_row = |href: String, title_key, intro_key| {
-        vec![TableCell::link(lang.text(title_key), href), lang.text(intro_key).into()]
+    let call = &request.page.call;
+    let hidden_columns: &[&str] =
+        if request.query_param("user").is_empty() { &["kind", "name"] } else { &["user_name", "active"] };
+    let columns = panel::visible_columns(table, hidden_columns);
+    let mut result = ReportResult {
+        warning: table.missing.map(|_| lang.with("report-partial", "total", lang.format_number(table.rows.len()))),
+        charts: Vec::new(),
+        weaknesses: Vec::new(),
+        headers: columns.iter().map(|(_, key)| lang.text(key)).collect(),
+        rows: Vec::new(),
+        bar_maximum: table.rows.first().filter(|_| name == "tokens").map(|row| rows::cell_number(table, row, "tokens")),
+        downloads: export::download_links(lang, |format| urls::with_parameters(call, &[("as", format)])),
+        paging: build_paging(lang, call, table),
     };
-    let mut rows: Vec<_> = REPORTS
-        .iter()
-        .take(REPORTS.len() - 1)
-        .map(|(name, title_key, intro_key, _)| report_row(format!("/reports/{name}"), title_key, intro_key))
-        .collect();
-    rows.insert(1, report_row("/reviews".to_owned(), "reviews-title", "reviews-intro"));
-    let parts = build_table(lang, &["column-name", "app-roles-description"], rows.into_iter());
-    Panel { title: lang.text("report-title"), parts, ..Panel::default() }.render(&request, MenuSection::Reports).await
+    let mut ordered: Vec<_> = table.rows.iter().collect();
+    if name == "usage" {
+        result.charts = rows::build_charts(lang, view.now().0, table);
+        ordered.reverse();
+    }
+    let can_fix = request.has_permission(view, Permission::Administer)?;
+    let range = pagination::row_range(call);
+    for row in ordered.into_iter().take(range.end).skip(range.start) {
+        if name == "weak" {
+            result.weaknesses.push(Weakness::from_row(lang, table, row, can_fix));
+        } else {
+            let cells = columns.iter().map(|(column, _)| rows::build_cell(view, request, table, row, column));
+            result.rows.push((cells.collect::<Result<_, _>>()?, rows::cell_number(table, row, "tokens")));
+        }
+    }
+    Ok(result)
 }
 
 pub(super) async fn show(
@@ -60,51 +115,40 @@ pub(super) async fn show(
     WithPath(call, path): WithPath<PageCall, ReportPath>,
 ) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
-    request.read(|view| request.authorize_read(view, Permission::ReadRealm).map(drop)).await?;
-    let (name, title_key, intro_key, fields) = REPORTS
-        .into_iter()
-        .find(|(name, ..)| *name == path.name)
-        .ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
-    let lang = request.lang();
-    let path = format!("/reports/{name}");
-    let query: Vec<(&str, &str)> = fields
-        .iter()
-        .map(|(field, _)| (*field, request.query_param(field)))
-        .filter(|(_, value)| !value.is_empty())
-        .collect();
-    let parse_parameter = |(field, value): &(&str, &str)| match *field {
-        "on" => expiry_date::parse_end_of_day(value).map(|end| ("at_ms".to_owned(), end.saturating_sub(1).to_string())),
-        _ => Some(((*field).to_owned(), (*value).to_owned())),
-    };
-    let mut parts = Vec::new();
-    let mut errors = FormErrors::empty();
-    match query.iter().map(parse_parameter).collect() {
-        None => errors.push("on", lang.text("panel-day-hint")),
-        // These reports need at least one parameter.
-        Some(_) if query.is_empty() && matches!(name, "access" | "refused-people") => {}
-        Some(parameters) => match (panel::run_report(&request, name, &parameters).await?, query.first()) {
-            (Ok(data), _) => {
-                if let Some(download) = export::download(request.query_param("as"), name, &data) {
+    let (layout, can_read_past) = request
+        .read(|view| {
+            request.authorize_read(view, Permission::ReadRealm)?;
+            Ok((request.layout(view, MenuSection::Reports)?, request.has_permission(view, Permission::ReadAudit)?))
+        })
+        .await?;
+    let name = path.name.as_str();
+    let report = catalogue::find(name).ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
+    let form = ReportForm::new(&request, name, can_read_past);
+    let mut template = ReportPage { layout, report, form, errors: FormErrors::empty(), failure: None, result: None };
+    let format = request.query_param("as");
+    // Past access is replayed from the whole audit log, however few rows are needed.
+    let page_size =
+        (format.is_empty() && request.query_param(DAY).is_empty()).then(|| pagination::page_size(&request.page.call));
+    match template.form.to_parameters(&request) {
+        Err(errors) => template.errors = errors,
+        Ok(None) => {}
+        Ok(Some(parameters)) => match panel::run_report_page(&request, name, &parameters, page_size).await? {
+            Ok(table) => {
+                if let Some(download) = export::download(format, name, &table) {
                     return Ok(download);
                 }
-                let hidden_columns: &[&str] =
-                    if request.query_param("user").is_empty() { &["kind"] } else { &["user_name", "active"] };
-                parts.extend(
-                    panel::render_table(lang, &data, hidden_columns, None)
-                        .into_iter()
-                        .chain([export::download_links(lang, &path, &query)]),
-                );
+                template.result = Some(request.read(|view| build_result(view, &request, name, &table)).await?);
             }
-            (Err(error), Some((field, _))) => errors.push((*field).to_owned(), panel::error_message(lang, &error)),
-            (Err(error), None) => parts.push(PanelPart::Warning(panel::error_message(lang, &error))),
+            Err(error) => {
+                let message = panel::error_message(request.lang(), &error);
+                match template.form.inputs.first() {
+                    Some(input) => template.errors.push(input.id.clone(), message),
+                    None => template.failure = Some(message),
+                }
+            }
         },
     }
-    let inputs: Vec<_> =
-        fields.iter().map(|(field, keys)| optional_input(lang, field, *keys, request.query_param(field))).collect();
-    parts.extend((!inputs.is_empty()).then(|| PanelPart::Form(PanelForm::get(lang, inputs, "panel-show"))));
-    let back_link = Some(("/reports", lang.text("report-title")));
-    let notes = vec![lang.text(intro_key)];
-    Panel { title: lang.text(title_key), back_link, notes, action: path, parts, errors, ..Panel::default() }
-        .render(&request, MenuSection::Reports)
-        .await
+    picker::populate(&request, &mut template.form.inputs).await?;
+    template.layout.failed = !template.errors.is_empty() || template.failure.is_some();
+    Ok(page::render_console(if template.layout.failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
 }

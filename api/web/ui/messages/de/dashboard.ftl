@@ -14,13 +14,13 @@ overview-title =
 # Pending tasks and their buttons.
 overview-registrations =
     { $count ->
-        [one] Eine Person bittet um ein Konto
-       *[other] { $count } Personen bitten um ein Konto
+        [one] 1 Registrierungsantrag wartet auf Genehmigung
+       *[other] { $count } Registrierungsanträge warten auf Genehmigung
     }
 overview-group-requests =
     { $count ->
-        [one] Ein Mitglied möchte in eine Gruppe
-       *[other] { $count } Anfragen für Gruppen sind offen
+        [one] 1 Gruppenantrag wartet auf Genehmigung
+       *[other] { $count } Gruppenanträge warten auf Genehmigung
     }
 overview-waited =
     { $count ->
@@ -37,37 +37,26 @@ overview-claims-detail = Wenn Sie sie kennen, erlauben Sie es.
 overview-decide = Entscheiden
 overview-accounts =
     { $count ->
-        [one] Ein Konto endet in den nächsten zwei Wochen
-       *[other] { $count } Konten enden in den nächsten zwei Wochen
+        [one] 1 Konto läuft innerhalb von zwei Wochen ab
+       *[other] { $number } Konten laufen innerhalb von zwei Wochen ab
     }
 overview-accounts-used =
     { $count ->
         [one] Eine dieser Personen hat sich in der letzten Woche angemeldet.
        *[other] { $count } dieser Personen haben sich in der letzten Woche angemeldet.
     }
-overview-look-through = Durchsehen
 overview-ends = Viele Konten oder Anwendungen würden auf einmal enden
 overview-ends-detail = Es geschieht nichts, bis Sie zustimmen.
 overview-email = Es gehen keine E-Mails hinaus
 overview-email-detail = Einladungen und Links warten. Wer den Mailserver betreibt, sollte nachsehen.
 overview-ask = Um Hilfe bitten
-overview-aup = Neue Personen stimmen keinen Nutzungsregeln zu
-overview-aup-detail = Sie können um ein Konto bitten, aber es gibt noch keine Regeln.
-overview-write = Schreiben
+overview-aup = Es gibt keine Nutzungsrichtlinie
+overview-aup-detail = Benutzer können sich registrieren, ohne Bedingungen zuzustimmen.
+overview-write = Richtlinie verfassen
 
-# Usage statistics. Each label is shown after its number.
-overview-figures = Die letzten zwei Wochen
-overview-sign-ins =
-    { $count ->
-        [one] Anmeldung
-       *[other] Anmeldungen
-    }
-overview-signed-in = von { $all } Personen haben sich angemeldet
-overview-tokens =
-    { $count ->
-        [one] Token für Anwendungen
-       *[other] Token für Anwendungen
-    }
+# Usage statistics.
+overview-sign-ins = Anmeldungen
+overview-tokens = Ausgestellte Tokens
 overview-compared = { $what }, { $how }
 overview-same = etwa so viele wie davor
 overview-more = { $percent } % mehr als davor
@@ -79,23 +68,9 @@ overview-times =
     }
 
 # Recent changes.
-overview-changes = Was sich geändert hat
-overview-history = Ganzer Verlauf
-overview-what = Was
-overview-by = Durch
-overview-when = Wann
+overview-changes = Letzte Aktivitäten
+overview-history = Audit-Protokoll öffnen
 overview-ago = vor { $duration }
-
-# One-line cluster status.
-overview-nodes =
-    { $count ->
-        [one] Der Server läuft.
-        [2] Beide Server laufen.
-       *[other] Alle { $count } Server laufen.
-    }
-overview-nodes-some = { $answering } von { $count } Servern laufen.
-overview-backup = Die letzte Sicherung ist { $duration } alt.
-overview-no-backup = Es gibt noch keine Sicherung.
 
 # Approval of a mass expiry of accounts or clients.
 overview-ends-title =
@@ -106,14 +81,13 @@ overview-ends-title =
     }
 overview-ends-text = Das sind mehr als sonst. Darum geschieht nichts, bis Sie zustimmen. Sieht es falsch aus, lassen Sie es so und prüfen Sie, woher die Enddaten kommen.
 overview-ends-changed = Die Liste hat sich inzwischen geändert. Bitte sehen Sie sie noch einmal an.
-overview-agree = Enden lassen
-overview-who = Wessen
-overview-what-comes = Was kommt
-overview-explain = Warum
+overview-agree = Ablauf genehmigen
+overview-what-comes = Nächster Status
+overview-explain = Grund
 overview-suspended = Wird gesperrt
 overview-removed = Wird gelöscht
 overview-ended = Das Enddatum ist vorbei
-overview-unused = Wird nicht genutzt
+overview-unused = Ungenutzt
 overview-keep = { $name } behalten
 overview-ends-more =
     { $count ->
@@ -132,3 +106,102 @@ overview-not-kept-ended = Das Enddatum von { $name } ist vorbei. Setzen Sie ein 
 # Charts.
 chart-today = Heute
 chart-description = { $title }, pro Tag. Der Höchstwert ist { $number }, am { $date }.
+
+# Headings, actions and empty states.
+overview-expiries = Anstehende Abläufe
+overview-ends-empty = Wenn ungewöhnlich viele Konten oder Anwendungen zugleich ablaufen, erscheinen sie hier zur Genehmigung.
+overview-add-client = Anwendung hinzufügen
+overview-invite = Benutzer einladen
+overview-attention = Handlungsbedarf
+overview-no-tasks = Kein Handlungsbedarf
+overview-no-tasks-detail = Hier erscheinen Anträge und Probleme, die Sie bearbeiten können.
+overview-view-users = Benutzer anzeigen
+overview-webhook-failing = Zustellungen an „{ $name }“ schlagen fehl
+overview-webhook-restored = Zustellungen an „{ $name }“ sind nach einer Wiederherstellung angehalten
+overview-deliveries = Zustellungen anzeigen
+overview-just-now = Gerade eben
+
+# Statistics tiles and chart cards.
+overview-percent = { $percent } %
+overview-new-users = { $number } neu in 30 Tagen
+overview-active = Aktiv in 14 Tagen
+overview-active-share = { $share } aller Benutzer
+overview-factor = MFA
+overview-factor-count =
+    { $count ->
+        [one] { $number } Benutzer hat einen zweiten Faktor
+       *[other] { $number } Benutzer haben einen zweiten Faktor
+    }
+overview-failed = Fehlversuche
+overview-failed-none = Keine in 30 Tagen
+overview-failed-peak = Höchstwert am { $date }
+overview-total = { $number } in den letzten 30 Tagen
+overview-legend-successful = Erfolgreich
+overview-legend-failed = Fehlgeschlagen
+overview-by-client = Nach Anwendung
+overview-no-chart = Noch keine Daten
+overview-no-chart-detail = Ein Diagramm erscheint, sobald Mitglieder Ihre Anwendungen nutzen.
+
+# The set-up checklist.
+setup-welcome = Willkommen bei Woad, { $name }
+setup-intro = Ihr Realm läuft. Nach wenigen Schritten ist er bereit für die ersten Mitglieder.
+setup-progress = { $done } von { $total } erledigt
+setup-title = Realm einrichten
+setup-hide = Checkliste ausblenden
+setup-show = Checkliste anzeigen
+setup-done = Erledigt:
+setup-edit = Bearbeiten
+setup-name = Organisation benennen
+setup-name-detail = Name und Supportkontakt erscheinen auf der Anmeldeseite.
+setup-name-action = Namen festlegen
+setup-help-action = Kontakt hinzufügen
+setup-email = E-Mail-Benachrichtigungen einschalten
+setup-email-detail = Mitglieder erfahren von Änderungen an ihren Konten.
+setup-email-operator = Bitten Sie zuerst Ihren Betreiber, einen Mailserver einzurichten.
+setup-email-action = Sprache wählen
+setup-factor = Eigenes Konto schützen
+setup-factor-detail = Administratoren sollten einen Passkey oder eine Authenticator-App nutzen.
+setup-factor-action = Zweiten Faktor hinzufügen
+setup-client = Erste Anwendung hinzufügen
+setup-client-detail = Mit Einstellungen zum Einfügen.
+setup-source = Identitätsquelle verbinden
+setup-source-detail = Mitglieder nutzen das Konto ihrer Einrichtung: eduGAIN, LDAP oder OIDC.
+setup-source-action = Verbinden
+setup-aup = Nutzungsrichtlinie veröffentlichen
+setup-aup-detail = Mitglieder stimmen ihr bei der ersten Anmeldung zu.
+setup-invite = Kolleginnen und Kollegen einladen
+setup-invite-detail = Fügen Sie eine Liste von E-Mail-Adressen ein oder teilen Sie einen Link.
+setup-import = Haben Sie bereits eine Benutzerliste?
+setup-import-action = Benutzer importieren
+setup-endpoints = Endpunkte
+setup-issuer = Issuer-URL
+setup-login-url = Anmeldeseite für Mitglieder
+
+# The cluster page and card.
+cluster-intro = Die Server, auf denen dieser Realm läuft. Nur Betreiber können sie ändern.
+cluster-healthy = In Ordnung
+cluster-healthy-detail = Die Knoten melden keine Probleme.
+cluster-degraded = Beeinträchtigt
+cluster-degraded-detail = Der Cluster arbeitet, braucht aber Aufmerksamkeit. Bitten Sie Ihren Betreiber, „woadctl cluster doctor“ auszuführen.
+cluster-no-quorum = Kein Quorum
+cluster-no-quorum-detail = Zu wenige Knoten sind online, um Änderungen zu speichern. Wenden Sie sich sofort an Ihren Betreiber.
+cluster-unknown = Der Status des Clusters ist derzeit nicht verfügbar
+cluster-online = Knoten online
+cluster-online-count = { $online } von { $total }
+cluster-tolerance = Ausfalltoleranz
+cluster-tolerance-detail = Stimmberechtigte Knoten, die noch ausfallen dürfen
+cluster-backup = Letzte Sicherung
+cluster-no-backup = Keine bekannt
+cluster-no-backup-detail = Bitten Sie Ihren Betreiber, Sicherungen zu planen
+cluster-version = Version
+cluster-status = Status
+cluster-nodes = Knoten
+cluster-node = Knoten { $id }
+cluster-reachable = Online
+cluster-unreachable = Antwortet nicht
+cluster-disk-low = Wenig Speicherplatz
+cluster-disk-full = Datenträger voll
+cluster-leader = Leader
+cluster-follower = Follower
+cluster-learner = Tritt bei
+cluster-read-replica = Lesereplikat

@@ -14,13 +14,13 @@ overview-title =
 # Pending tasks and their buttons.
 overview-registrations =
     { $count ->
-        [1] Une personne demande un compte
-       *[other] { $count } personnes demandent un compte
+        [one] 1 demande d’inscription attend une approbation
+       *[other] { $count } demandes d’inscription attendent une approbation
     }
 overview-group-requests =
     { $count ->
-        [1] Un membre veut rejoindre un groupe
-       *[other] { $count } demandes pour rejoindre des groupes sont en attente
+        [one] 1 demande d’adhésion attend une approbation
+       *[other] { $count } demandes d’adhésion attendent une approbation
     }
 overview-waited =
     { $count ->
@@ -37,37 +37,26 @@ overview-claims-detail = Si vous les connaissez, acceptez.
 overview-decide = Décider
 overview-accounts =
     { $count ->
-        [1] Un compte prend fin dans les deux semaines
-       *[other] { $count } comptes prennent fin dans les deux semaines
+        [one] 1 compte expire d’ici deux semaines
+       *[other] { $number } comptes expirent d’ici deux semaines
     }
 overview-accounts-used =
     { $count ->
         [1] Une de ces personnes s’est connectée la semaine dernière.
        *[other] { $count } de ces personnes se sont connectées la semaine dernière.
     }
-overview-look-through = Passer en revue
 overview-ends = Beaucoup de comptes ou d’applications vont prendre fin d’un coup
 overview-ends-detail = Rien ne se passe sans votre accord.
 overview-email = Aucun e-mail ne part
 overview-email-detail = Des invitations et des liens attendent. La personne chargée du serveur de messagerie devrait vérifier.
 overview-ask = Demander de l’aide
-overview-aup = Les nouveaux membres n’ont aucune charte à accepter
-overview-aup-detail = On peut demander un compte, mais il n’y a pas encore de charte d’utilisation.
-overview-write = La rédiger
+overview-aup = Il n’y a pas de charte d’utilisation
+overview-aup-detail = Les utilisateurs peuvent s’inscrire sans accepter de conditions.
+overview-write = Rédiger la charte
 
-# Usage statistics. Each label is shown after its number.
-overview-figures = Les deux dernières semaines
-overview-sign-ins =
-    { $count ->
-        [one] connexion
-       *[other] connexions
-    }
-overview-signed-in = sur { $all } personnes avec au moins une connexion
-overview-tokens =
-    { $count ->
-        [one] jeton pour des applications
-       *[other] jetons pour des applications
-    }
+# Usage statistics.
+overview-sign-ins = Connexions
+overview-tokens = Jetons émis
 overview-compared = { $what }, { $how }
 overview-same = à peu près autant qu’avant
 overview-more = { $percent } % de plus qu’avant
@@ -79,23 +68,9 @@ overview-times =
     }
 
 # Recent changes.
-overview-changes = Derniers changements
-overview-history = Tout l’historique
-overview-what = Quoi
-overview-by = Par
-overview-when = Quand
+overview-changes = Activité récente
+overview-history = Ouvrir le journal d’audit
 overview-ago = il y a { $duration }
-
-# One-line cluster status.
-overview-nodes =
-    { $count ->
-        [1] Le nœud fonctionne.
-        [2] Les deux nœuds fonctionnent.
-       *[other] Les { $count } nœuds fonctionnent.
-    }
-overview-nodes-some = { $answering } nœuds sur { $count } fonctionnent.
-overview-backup = La dernière sauvegarde date d’il y a { $duration }.
-overview-no-backup = Il n’y a pas encore de sauvegarde.
 
 # Approval of a mass expiry of accounts or clients.
 overview-ends-title =
@@ -106,10 +81,9 @@ overview-ends-title =
     }
 overview-ends-text = C’est plus que d’habitude ; rien ne se passe donc sans votre accord. Si cela vous semble anormal, n’acceptez pas et vérifiez d’où viennent les dates de fin.
 overview-ends-changed = La liste a changé entre-temps. Merci de la relire.
-overview-agree = Y mettre fin
-overview-who = De qui
-overview-what-comes = Ce qui est prévu
-overview-explain = Pourquoi
+overview-agree = Approuver l’expiration
+overview-what-comes = Prochain état
+overview-explain = Motif
 overview-suspended = Suspension
 overview-removed = Suppression
 overview-ended = La date de fin est passée
@@ -132,3 +106,102 @@ overview-not-kept-ended = { $name } : la date de fin est passée. Fixez-en une
 # Charts.
 chart-today = Auj.
 chart-description = { $title }, par jour. Le maximum est de { $number }, le { $date }.
+
+# Headings, actions and empty states.
+overview-expiries = Expirations en attente
+overview-ends-empty = Si un nombre inhabituel de comptes ou d’applications expirent ensemble, ils apparaissent ici pour approbation.
+overview-add-client = Ajouter une application
+overview-invite = Inviter des utilisateurs
+overview-attention = À traiter
+overview-no-tasks = Rien à traiter
+overview-no-tasks-detail = Les demandes et problèmes que vous pouvez traiter apparaissent ici.
+overview-view-users = Voir les utilisateurs
+overview-webhook-failing = Les envois vers « { $name } » échouent
+overview-webhook-restored = Les envois vers « { $name } » sont suspendus après une restauration
+overview-deliveries = Voir les envois
+overview-just-now = À l’instant
+
+# Statistics tiles and chart cards.
+overview-percent = { $percent } %
+overview-new-users = { $number } de plus en 30 jours
+overview-active = Actifs sur 14 jours
+overview-active-share = { $share } des utilisateurs
+overview-factor = MFA
+overview-factor-count =
+    { $count ->
+        [one] { $number } utilisateur a un second facteur
+       *[other] { $number } utilisateurs ont un second facteur
+    }
+overview-failed = Connexions échouées
+overview-failed-none = Aucune en 30 jours
+overview-failed-peak = Maximum le { $date }
+overview-total = { $number } ces 30 derniers jours
+overview-legend-successful = Réussies
+overview-legend-failed = Échouées
+overview-by-client = Par application
+overview-no-chart = Rien à afficher pour l’instant
+overview-no-chart-detail = Un graphique apparaît dès que les membres utilisent vos applications.
+
+# The set-up checklist.
+setup-welcome = Bienvenue dans Woad, { $name }
+setup-intro = Votre domaine fonctionne. Encore quelques étapes et il pourra accueillir ses premiers membres.
+setup-progress = { $done } sur { $total }
+setup-title = Configurer votre domaine
+setup-hide = Masquer la liste
+setup-show = Afficher les étapes
+setup-done = Terminé :
+setup-edit = Modifier
+setup-name = Nommer votre organisation
+setup-name-detail = Son nom et son contact d’assistance figurent sur la page de connexion.
+setup-name-action = Définir le nom
+setup-help-action = Ajouter un contact
+setup-email = Activer les notifications par e-mail
+setup-email-detail = Les membres sont informés des modifications de leur compte.
+setup-email-operator = Demandez d’abord à votre opérateur de configurer un serveur de messagerie.
+setup-email-action = Choisir la langue
+setup-factor = Protéger votre compte
+setup-factor-detail = Un administrateur devrait utiliser une clé d’accès ou une application d’authentification.
+setup-factor-action = Ajouter un second facteur
+setup-client = Ajouter votre première application
+setup-client-detail = Avec des paramètres prêts à coller.
+setup-source = Connecter une source d’identités
+setup-source-detail = Les membres utilisent le compte de leur établissement : eduGAIN, LDAP ou OIDC.
+setup-source-action = Connecter
+setup-aup = Publier une charte d’utilisation
+setup-aup-detail = Les membres l’acceptent à leur première connexion.
+setup-invite = Inviter vos collègues
+setup-invite-detail = Collez une liste d’adresses e-mail ou partagez un lien.
+setup-import = Vous avez déjà une liste d’utilisateurs ?
+setup-import-action = Importer vos utilisateurs
+setup-endpoints = Points d’accès
+setup-issuer = URL de l’émetteur
+setup-login-url = Page de connexion des membres
+
+# The cluster page and card.
+cluster-intro = Les serveurs qui hébergent ce domaine. Seuls les opérateurs peuvent les modifier.
+cluster-healthy = Opérationnel
+cluster-healthy-detail = Les nœuds ne signalent aucun problème.
+cluster-degraded = Dégradé
+cluster-degraded-detail = Le cluster répond, mais nécessite une intervention. Demandez à votre opérateur d’exécuter « woadctl cluster doctor ».
+cluster-no-quorum = Pas de quorum
+cluster-no-quorum-detail = Trop peu de nœuds sont en ligne pour enregistrer les modifications. Contactez immédiatement votre opérateur.
+cluster-unknown = L’état du cluster est momentanément indisponible
+cluster-online = Nœuds en ligne
+cluster-online-count = { $online } sur { $total }
+cluster-tolerance = Tolérance aux pannes
+cluster-tolerance-detail = Nœuds votants pouvant encore tomber en panne
+cluster-backup = Dernière sauvegarde
+cluster-no-backup = Aucune connue
+cluster-no-backup-detail = Demandez à votre opérateur d’en planifier
+cluster-version = Version
+cluster-status = État
+cluster-nodes = Nœuds
+cluster-node = Nœud { $id }
+cluster-reachable = En ligne
+cluster-unreachable = Ne répond pas
+cluster-disk-low = Espace disque faible
+cluster-disk-full = Disque plein
+cluster-leader = Leader
+cluster-follower = Suiveur
+cluster-learner = En cours d’ajout
+cluster-read-replica = Réplique en lecture
