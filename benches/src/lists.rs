@@ -1,6 +1,7 @@
 //! Lists on a single node: every way to get, list, search and sort users and groups, over SCIM and in the console, with
 //! few users and with many.
 
+mod clients;
 mod console;
 mod groups;
 mod scenarios;
@@ -169,6 +170,9 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
         large_node.groups.create_up_to(&target, count / MEMBERS_PER_GROUP).await?;
         let name = format!("memberships in {} new groups of {MEMBERS_PER_GROUP}", count / MEMBERS_PER_GROUP);
         report.add(creation_rate_row(name, count.saturating_sub(BASELINE_USERS), start)?);
+        for node in [&small_node, &large_node] {
+            clients::create_clients(&node.cluster, node.provisioner.created()).await?;
+        }
         wait_until_idle(&large_node.cluster).await?;
         measure(&small_node, &large_node, report).await?;
         report.add(ResultRow::new(

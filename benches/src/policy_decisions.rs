@@ -25,7 +25,12 @@ const RUN_DURATION: Duration = Duration::from_secs(2);
 const MEMBERS: usize = 200;
 const SCHEMA: &str = "entity Page; action edit appliesTo { principal: User, resource: Page };";
 
-async fn send_admin_request(admin: &AdminClient, method: &str, path: &str, body: &Value) -> anyhow::Result<()> {
+pub(crate) async fn send_admin_request(
+    admin: &AdminClient,
+    method: &str,
+    path: &str,
+    body: &Value,
+) -> anyhow::Result<()> {
     let body = if body.is_null() { String::new() } else { body.to_string() };
     let response = admin.send(method, path, "application/json", body.into()).await?;
     ensure!(response.status < 300, "{path}: {}", response.body);

@@ -7,6 +7,7 @@ use http::header::{AUTHORIZATION, COOKIE};
 use serde_json::{Value, json};
 use woad_tests::TestUser;
 
+use super::clients::{client_count, client_name};
 use super::groups::CreatedGroups;
 use super::scenarios::{ListScenario, SAMPLE_SIZE, sample_positions};
 use crate::harness::{BenchCluster, open_browser, sign_in};
@@ -17,6 +18,55 @@ use crate::scim::user_name;
 const ROWS_PER_PAGE: usize = 50;
 /// A string that every user's email address contains.
 const EMAIL_DOMAIN: &str = "example.org";
+
+/// Markup that a picker's response has only if something matches.
+const PICKER_MATCH: &str = "data-value=";
+/// Markup of every console page, for lists that are empty or equally long in both realms.
+const ANY_PAGE: &str = "class=\"sidebar\"";
+
+/// The name, path and expected text of each further page.
+const OTHER_PAGES: &[(&str, &str, &str)] = &[
+    ("console: applications, first page", "/applications", "portal00000"),
+    ("console: applications, search that matches all", "/applications?search=portal", "portal00000"),
+    ("console: suspended applications", "/applications?only=suspended", "No matching applications"),
+    ("console: unused applications", "/applications?only=unused", "No matching applications"),
+    ("console: role with one assignment", "/access/role?name=chair", "user0000000"),
+    ("console: role with many assignments", "/access/role?name=staff", "user00"),
+    ("console: holders of a role, one", "/reports/access?role=chair", "user0000000"),
+    ("console: holders of a role, many", "/reports/access?role=staff", "rel=\"next\""),
+    ("console: picker, text that matches every user", "/picker?kind=user&search=user", PICKER_MATCH),
+    ("console: picker, one group", "/picker?kind=group&search=own-199", PICKER_MATCH),
+    ("console: picker, text that matches most groups", "/picker?kind=group&search=o", PICKER_MATCH),
+    ("console: picker, text that matches most applications", "/picker?kind=application&search=portal", PICKER_MATCH),
+    ("console: picker, one role", "/picker?kind=role&search=chair", PICKER_MATCH),
+    ("console: expiring accounts", "/people?only=ending", ANY_PAGE),
+    ("console: pending expiries", "/overview/ends", ANY_PAGE),
+    ("console: registration requests", "/requests", ANY_PAGE),
+    ("console: group requests", "/requests/groups", ANY_PAGE),
+    ("console: invitations", "/requests/invitations", ANY_PAGE),
+    ("console: deletion requests", "/requests/deletions", ANY_PAGE),
+    ("console: identity sources", "/identity-managers", ANY_PAGE),
+    ("console: scope policies", "/access", ANY_PAGE),
+    ("console: scopes", "/access/scopes", ANY_PAGE),
+    ("console: exchange policies", "/access/exchange", ANY_PAGE),
+    ("console: roles", "/access/roles", ANY_PAGE),
+    ("console: Cedar policies", "/access/policies", ANY_PAGE),
+    ("console: organisations", "/access/organisations", ANY_PAGE),
+    ("console: VOMS", "/voms", ANY_PAGE),
+    ("console: webhooks", "/webhooks", ANY_PAGE),
+    ("console: access reviews", "/reviews", ANY_PAGE),
+    ("console: daily usage", "/reports/usage", ANY_PAGE),
+    ("console: tokens by application", "/reports/tokens", ANY_PAGE),
+    ("console: unused accounts report", "/reports/unused-accounts", ANY_PAGE),
+    ("console: unused applications report", "/reports/unused-clients", ANY_PAGE),
+    ("console: weak spots", "/reports/weak", ANY_PAGE),
+    ("console: audit log, sign-ins", "/history?kind=session.", ANY_PAGE),
+    ("console: sent emails", "/settings/sent-emails", ANY_PAGE),
+    ("console: home", "/home", ANY_PAGE),
+    ("console: own applications", "/account/applications", ANY_PAGE),
+    ("console: own groups", "/account/groups", ANY_PAGE),
+    ("console: own tokens", "/account/tokens", ANY_PAGE),
+];
 
 /// Creates a user with a role, and signs them in.
 async fn sign_in_with_role(cluster: &BenchCluster, name: &str, mut role: Value) -> anyhow::Result<LoadTarget> {
@@ -56,7 +106,7 @@ pub(crate) async fn console_scenarios(
     let members = sample_positions(ids.len()).filter_map(|index| ids.get(index)).map(|id| format!("/groups/{id}"));
     let next = "rel=\"next\"";
     let user_marker = "@example.org";
-    Ok(vec![
+    let mut scenarios = vec![
         single_path_scenario("console: users, first page", "/people", next),
         single_path_scenario("console: users, second page", &page_after(ROWS_PER_PAGE), next),
         single_path_scenario("console: users, last page", &page_after(users - ROWS_PER_PAGE - 1), user_marker),
@@ -75,6 +125,22 @@ pub(crate) async fn console_scenarios(
         single_path_scenario("console: groups, substring search", "/groups?search=own-199", "own-199</bdi>"),
         ListScenario::new("console: groups, as a group manager", &manager, vec!["/groups".to_owned()], "own-199</bdi>"),
         single_path_scenario("console: audit log, pages of 100", "/history?rows=100", next),
-        single_path_scenario("console: dashboard", "/overview", "What changed"),
-    ])
+        single_path_scenario("console: dashboard", "/overview", "Recent activity"),
+    ];
+    let single_client_paths = |page: &str| {
+        sample_positions(client_count(users)).map(|index| format!("{page}search={}", client_name(index))).collect()
+    };
+    let single_user_paths =
+        sample_positions(users).map(|index| format!("/picker?kind=user&search={}", user_name(index)));
+    scenarios.extend([
+        scenario(
+            "console: applications, search with one match",
+            single_client_paths("/applications?"),
+            "1 application found",
+        ),
+        scenario("console: picker, one application", single_client_paths("/picker?kind=application&"), PICKER_MATCH),
+        scenario("console: picker, one user", single_user_paths.collect(), PICKER_MATCH),
+    ]);
+    scenarios.extend(OTHER_PAGES.iter().map(|&(name, path, needle)| single_path_scenario(name, path, needle)));
+    Ok(scenarios)
 }

@@ -5,6 +5,7 @@ use raft_store_core::{Tx, TxDecision};
 use super::KeyInclusion::{Exclusive, Inclusive};
 use super::*;
 use crate::access::ReadAccess;
+use crate::authentication::factor::{AuthenticatorApp, SecondFactors, UserFactors};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::testing::{START, vo};
 use crate::users::group::Groups;
@@ -178,4 +179,27 @@ fn row_holds_names_emails_and_times_in_comparable_form() {
     assert_eq!(fields.first(ListField::Created), Some(&encode_timestamp(5)[..]));
     assert!(encode_timestamp(5) < encode_timestamp(1_800_000_000_000));
     assert_eq!(lists.groups.get(&[3; 16]).unwrap().first(ListField::DisplayName), Some(&b"staff"[..]));
+}
+
+#[test]
+fn users_with_a_second_factor_are_counted_per_realm() {
+    let store = MemoryStore::new(START, crate::tables());
+    let mut list_cache = ListCache::default();
+    let factors = UserFactors { app: Some(AuthenticatorApp::default()), ..UserFactors::default() };
+    for (realm, number, is_added, expected) in
+        [(vo(), 1, true, 1), (vo(), 1, true, 1), (other_realm(), 2, true, 1), (vo(), 2, true, 2), (vo(), 1, false, 1)]
+    {
+        let key = (realm, id(number));
+        let change = |tx: &mut Tx<'_>| {
+            if is_added {
+                tx.put::<SecondFactors>(key.clone(), factors.clone())?.unwrap();
+            } else {
+                tx.delete::<SecondFactors>(&key)?;
+            }
+            Ok(TxDecision::Commit(()))
+        };
+        store.run(change).unwrap();
+        sync_until_complete(&store, &mut list_cache, 10);
+        assert_eq!(list_cache.for_realm(ReadAccess::new(&(), &vo())).users_with_factor, expected);
+    }
 }

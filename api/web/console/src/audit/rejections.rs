@@ -9,7 +9,7 @@ use woad_identity::events::rejection::RejectionKind;
 use woad_ui::i18n::Lang;
 
 use super::formatter::{EventFormatter, EventMessage};
-use crate::users::failure_label;
+use crate::users::failure_key;
 
 /// The name of the event that holds rejected attempts.
 pub(super) const REJECTION_EVENT: &str = "refused";
@@ -61,7 +61,7 @@ impl RejectedAttempts {
         let throttled = (self.kind == RejectionKind::SignInDelayed.name()).then_some(SignInFailure::Throttled);
         let attempts = lang.format_count("audit-attempts", self.count);
         match SignInFailure::from_name(&self.reason).or(throttled) {
-            Some(reason) => format!("{} · {attempts}", failure_label(lang, reason)),
+            Some(reason) => format!("{} · {attempts}", lang.text(failure_key(reason))),
             None => attempts,
         }
     }

@@ -73,6 +73,13 @@ pub(super) fn pending_decisions(view: &View<'_>, request: &AuthenticatedRequest)
             AdminTask::new(message, since, "/requests/groups", lang.text("overview-review")).with_icon("info", "group"),
         );
     }
+    if waiting.deletions != 0 {
+        let message = lang.with("home-deletions", "count", waiting.deletions);
+        tasks.push(
+            AdminTask::new(message, String::new(), "/requests/deletions", lang.text("overview-review"))
+                .with_icon("info", "user"),
+        );
+    }
     if waiting.claims != 0 {
         let message = lang.with("overview-claims", "count", waiting.claims);
         let detail = lang.text("overview-claims-detail");
@@ -149,7 +156,7 @@ fn failing_subscriptions(view: &View<'_>, request: &AuthenticatedRequest) -> Res
             "restored" => "overview-webhook-restored",
             _ => continue,
         };
-        let href = urls::build("/webhooks", &[("name", subscription.id.as_str())]);
+        let href = urls::with_segment("/webhooks", &subscription.id);
         let message = lang.with(key, "name", subscription.id);
         let detail = subscription.last_error.unwrap_or_default();
         tasks.push(AdminTask::new(message, detail, &href, lang.text("overview-deliveries")).with_icon("bad", "hook"));

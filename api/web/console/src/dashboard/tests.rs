@@ -2,7 +2,6 @@ use std::time::Duration;
 
 use raft_store_core::{DAY, DAY_MS, Read as _, Timestamp};
 use woad_enrolment::{account_expiry, group_request};
-use woad_identity::authentication::factor::{AuthenticatorApp, SecondFactors, UserFactors};
 use woad_identity::authentication::session::{self, Amr, SessionParams};
 use woad_identity::authentication::signin::{self, NewSession, PasswordProof, SignInProgress};
 use woad_identity::events::stats::{self, UsageCounter, UsageCounts, WINDOW_DAYS};
@@ -57,17 +56,15 @@ async fn checklist_follows_the_realm_until_it_is_hidden_or_established() {
 }
 
 #[tokio::test]
-async fn user_tiles_follow_new_users_and_their_factors() {
+async fn user_tiles_follow_new_users() {
     let fixture = ConsoleFixture::new();
     fixture.advance_time(DAY * 31);
     let ada = hide_checklist(&fixture).await;
     fixture.create_user("cleo", CLEO);
-    let factors = UserFactors { app: Some(AuthenticatorApp::default()), ..UserFactors::default() };
-    fixture.commit(|tx| tx.put::<SecondFactors>((vo(), MIRA), factors.clone()).unwrap().unwrap());
     let page = ada.get("/overview").await;
-    assert!(page.contains_text("1 new in 30 days") && page.contains_text(">25%<"), "{}", page.text);
-    fixture.commit(|tx| assert!(tx.delete::<SecondFactors>(&(vo(), MIRA)).unwrap()));
-    assert!(ada.get("/overview").await.contains_text("0 users have a second factor"));
+    for text in ["\"figure\">4<", "1 new in 30 days", "0 users have a second factor"] {
+        assert!(page.contains_text(text), "{text}: {}", page.text);
+    }
 }
 
 /// Makes Ben request to join a group, and sets his account to expire in a week.

@@ -23,7 +23,7 @@ const TIMEOUT: Duration = Duration::from_secs(50);
 /// The maximum number of rows held in memory for a page or a download.
 const MAX_ROWS: usize = 500_000;
 /// The number of steps after which a page ends even if it is not full, so that its cost does not grow with the realm.
-const MAX_PAGE_STEPS: usize = 400;
+const MAX_PAGE_STEPS: usize = 80;
 
 /// The columns that pages show, each with its message key. IDs and codes appear only in downloads.
 const COLUMNS: &[(&str, &str)] = &[

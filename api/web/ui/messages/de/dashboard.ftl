@@ -1,15 +1,4 @@
 # The admin dashboard.
-overview-title =
-    { $count ->
-        [0] Heute wartet nichts auf Sie
-        [1] Eine Sache wartet auf Sie
-        [2] Zwei Dinge warten auf Sie
-        [3] Drei Dinge warten auf Sie
-        [4] Vier Dinge warten auf Sie
-        [5] Fünf Dinge warten auf Sie
-        [6] Sechs Dinge warten auf Sie
-       *[other] { $count } Dinge warten auf Sie
-    }
 
 # Pending tasks and their buttons.
 overview-registrations =

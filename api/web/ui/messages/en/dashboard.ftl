@@ -1,15 +1,4 @@
 # The admin dashboard.
-overview-title =
-    { $count ->
-        [0] Nothing needs you today
-        [1] One thing needs you
-        [2] Two things need you
-        [3] Three things need you
-        [4] Four things need you
-        [5] Five things need you
-        [6] Six things need you
-       *[other] { $count } things need you
-    }
 
 # Pending tasks and their buttons.
 overview-registrations =

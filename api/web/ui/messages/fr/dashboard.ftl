@@ -1,15 +1,4 @@
 # The admin dashboard.
-overview-title =
-    { $count ->
-        [0] Rien à faire aujourd’hui
-        [1] Une chose à faire
-        [2] Deux choses à faire
-        [3] Trois choses à faire
-        [4] Quatre choses à faire
-        [5] Cinq choses à faire
-        [6] Six choses à faire
-       *[other] { $count } choses à faire
-    }
 
 # Pending tasks and their buttons.
 overview-registrations =

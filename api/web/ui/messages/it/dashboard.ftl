@@ -1,15 +1,4 @@
 # The admin dashboard.
-overview-title =
-    { $count ->
-        [0] Oggi non c’è nulla da fare
-        [1] Una cosa da fare
-        [2] Due cose da fare
-        [3] Tre cose da fare
-        [4] Quattro cose da fare
-        [5] Cinque cose da fare
-        [6] Sei cose da fare
-       *[other] { $count } cose da fare
-    }
 
 # Pending tasks and their buttons.
 overview-registrations =

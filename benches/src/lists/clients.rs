@@ -1,0 +1,35 @@
+//! Creates clients and role assignments in proportion to the number of users.
+
+use serde_json::json;
+
+use crate::harness::BenchCluster;
+use crate::policy_decisions::send_admin_request;
+use crate::scim::user_name;
+
+/// Returns the number of clients for this many users. Even a small realm fills a page of the list.
+pub(super) const fn client_count(users: usize) -> usize {
+    100 + users / 100
+}
+
+pub(super) fn client_name(number: usize) -> String {
+    format!("portal{number:05}")
+}
+
+/// Creates the clients, the role `staff` with as many holders, and the role `chair` with one.
+pub(super) async fn create_clients(cluster: &BenchCluster, users: usize) -> anyhow::Result<()> {
+    let admin = cluster.admin()?;
+    for number in 0..client_count(users) {
+        let client =
+            json!({"client_name": client_name(number), "grant_types": ["client_credentials"], "scope": "openid"});
+        cluster.realm.create_client_from(admin, &json!({ "client": client })).await?;
+    }
+    let roles = format!("/v1/realms/{}/application-roles", cluster.realm.id);
+    for (role, holders) in [("chair", 1), ("staff", client_count(users))] {
+        send_admin_request(admin, "PUT", &format!("{roles}?role={role}"), &json!({})).await?;
+        for number in 0..holders {
+            let assignment = json!({"role": role, "user": user_name(number)});
+            send_admin_request(admin, "POST", &format!("{roles}/assignments"), &assignment).await?;
+        }
+    }
+    Ok(())
+}
