@@ -9,7 +9,7 @@ use woad_identity::events::rejection::RejectionKind;
 use woad_ui::i18n::Lang;
 
 use super::formatter::{EventFormatter, EventMessage};
-use crate::users::failure_key;
+use crate::users::detail::recent_sign_ins::failure_key;
 
 /// The name of the event that holds rejected attempts.
 pub(super) const REJECTION_EVENT: &str = "refused";

@@ -66,9 +66,12 @@ fn remedy_url(code: &str, client_id: &str, name: &str) -> Option<String> {
         "local-password" => Some(urls::build("/people", &[("search", name)])),
         "parents-open" => name.strip_prefix("scope policy ").map(|id| urls::with_segment("/access/rules", id)),
         "ineffective-policy" => Some(urls::build("/access/policies", &[("application", client_id)])),
-        "old-secret" | "power-by-secret" => client_page("/credentials"),
+        "old-secret" => client_page("/credentials"),
+        "no-pkce" | "power-by-secret" => client_page("/settings?part=proof"),
+        "long-tokens" => client_page("/settings?part=tokens"),
         "unresolved-reference" if name.contains("(access_roles)") => client_page(""),
+        "password-grant" | "all-roles" | "unresolved-reference" => client_page("/settings?part=access"),
         "owner-exempt" | "wlcg-algorithm" => None,
-        _ => client_page("/change"),
+        _ => client_page("/settings"),
     }
 }

@@ -2,7 +2,7 @@
 
 mod bulk;
 mod create;
-mod detail;
+pub(crate) mod detail;
 mod export;
 pub(crate) mod filter;
 mod group_input;

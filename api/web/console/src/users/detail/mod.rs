@@ -13,7 +13,7 @@ mod group_and_role_sections;
 mod linked_credentials;
 mod outcome;
 mod password_link;
-mod recent_sign_ins;
+pub(crate) mod recent_sign_ins;
 mod reset_mfa;
 mod revoke_consent;
 mod revoke_sessions;

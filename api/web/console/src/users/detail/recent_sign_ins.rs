@@ -51,7 +51,8 @@ pub(super) fn describe_failure(lang: Lang, entry: &RecentSignIn) -> String {
     }
 }
 
-const fn failure_key(failure: SignInFailure) -> &'static str {
+/// Returns the message key for the reason of a failed sign-in.
+pub(crate) const fn failure_key(failure: SignInFailure) -> &'static str {
     match failure {
         SignInFailure::WrongPassword => "user-failure-wrong-password",
         SignInFailure::NoPassword => "user-failure-no-password",
