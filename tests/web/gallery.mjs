@@ -156,9 +156,9 @@ await rut.goto(at(`/try?client=${asked.reader.id}`));
 await look(rut, 'console-try');
 // Confirmation pages, and the messages shown after an action.
 for (const [name, page, button] of [
-  ['suspend', 'people-one', 'Suspend'],
-  ['erase', 'people-one', 'Erase all data'],
-  ['join', 'people-one', 'Add to a group'],
+  ['suspend', 'people-one', 'Suspend…'],
+  ['erase', 'people-one', 'Erase…'],
+  ['join', 'people-one', 'Add to group'],
   ['end-access', 'applications-one-settings', 'Revoke all tokens…'],
 ]) {
   await rut.goto(at(asked.console[page]));

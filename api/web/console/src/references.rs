@@ -90,9 +90,12 @@ impl DeletionNotice {
         let describe_references = |key, references: Vec<Reference>| {
             (!references.is_empty()).then(|| lang.with(key, "list", format_referrers(lang, &references).as_str()))
         };
+        // A Cedar policy that names a deleted user remains, and no longer matches.
+        let cascade_key =
+            if matches!(targets, [ReferenceTarget::User(_)]) { "referrers-kept" } else { "referrers-cascade" };
         Ok(Self {
             error: describe_references("referrers-reject", blocking),
-            cascade: describe_references("referrers-cascade", removed),
+            cascade: describe_references(cascade_key, removed),
         })
     }
 }

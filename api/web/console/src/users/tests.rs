@@ -420,5 +420,9 @@ async fn application_roles_are_named_on_the_page_and_before_deletion() {
         assert!(page.contains_text(text), "{text}: {}", page.text);
     }
     let prompt = press(&ada, &page, "Delete…").await;
-    assert!(prompt.contains_text("editor") && !prompt.contains_text("viewer"), "{}", prompt.text);
+    assert!(
+        prompt.contains_text("Used by:") && prompt.contains_text("editor") && !prompt.contains_text("viewer"),
+        "{}",
+        prompt.text
+    );
 }

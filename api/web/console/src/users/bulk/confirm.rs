@@ -164,6 +164,7 @@ pub(super) async fn render(request: &AuthenticatedRequest, prompt: BulkPrompt) -
         fields,
         confirmation_value: prompt.targets.confirmation_token(prompt.kind),
         back_url: prompt.return_target.href(),
+        ..ConfirmationPrompt::default()
     };
     request.render_confirmation(MenuSection::Users, page).await
 }
