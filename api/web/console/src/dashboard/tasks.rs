@@ -15,10 +15,10 @@ use woad_identity::transaction_step::OperationError;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::i18n::Lang;
 use woad_ui::support;
-use woad_ui::{time_format, urls};
+use woad_ui::time_format;
 
-use crate::identity_sources;
 use crate::users::filter;
+use crate::{event_subscriptions, identity_sources};
 
 /// The maximum number of expiring accounts that are checked for recent use.
 const MAX_ACTIVITY_LOOKUPS: usize = 500;
@@ -156,7 +156,7 @@ fn failing_subscriptions(view: &View<'_>, request: &AuthenticatedRequest) -> Res
             "restored" => "overview-webhook-restored",
             _ => continue,
         };
-        let href = urls::with_segment("/webhooks", &subscription.id);
+        let href = event_subscriptions::href(&subscription.id);
         let message = lang.with(key, "name", subscription.id);
         let detail = subscription.last_error.unwrap_or_default();
         tasks.push(AdminTask::new(message, detail, &href, lang.text("overview-deliveries")).with_icon("bad", "hook"));

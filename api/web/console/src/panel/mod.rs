@@ -22,9 +22,7 @@ use woad_ui::{expiry_date, page};
 
 pub(crate) use domain::{error_message, query, to_outcome, transact};
 pub(crate) use parts::{ActionButton, PanelForm, PanelPart, TableCell, build_table};
-pub(crate) use report_table::{
-    cell_text, complete_report, display_cell, render_table, run_report, run_report_page, visible_columns,
-};
+pub(crate) use report_table::{cell_text, complete_report, display_cell, run_report, run_report_page, visible_columns};
 
 /// The content of a generic page.
 #[derive(Default)]

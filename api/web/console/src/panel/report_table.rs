@@ -1,4 +1,4 @@
-//! Runs a report and displays its table.
+//! Runs a report and formats its cells.
 
 use std::time::Duration;
 
@@ -16,7 +16,7 @@ use woad_ui::i18n::Lang;
 use woad_ui::{chart, expiry_date, time_format};
 
 use super::domain::query;
-use super::parts::{PanelPart, TableCell, build_table};
+use super::parts::TableCell;
 
 /// How long a page waits for a report. Whatever is ready by then is marked as partial.
 const TIMEOUT: Duration = Duration::from_secs(50);
@@ -172,34 +172,4 @@ pub(crate) fn display_cell(lang: Lang, table: &ReportTable, row: &[Value], colum
 pub(crate) fn visible_columns(data: &ReportTable, hidden_columns: &[&str]) -> Vec<(&'static str, &'static str)> {
     let names = data.columns.iter().filter(|name| !hidden_columns.contains(*name));
     names.filter_map(|name| COLUMNS.iter().find(|(known, _)| known == name)).copied().collect()
-}
-
-/// Builds the last cell of a row.
-type ButtonCellFn<'a> = &'a dyn Fn(&[Value]) -> TableCell;
-
-/// Builds a report's table, preceded by its row count and a warning if it is partial. `hidden_columns` lists the
-/// columns to omit; `button_cell` adds a cell with buttons to each row.
-pub(crate) fn render_table(
-    lang: Lang,
-    data: &ReportTable,
-    hidden_columns: &[&str],
-    button_cell: Option<ButtonCellFn<'_>>,
-) -> Vec<PanelPart> {
-    let columns = visible_columns(data, hidden_columns);
-    let headers: Vec<&str> = columns.iter().map(|(_, key)| *key).chain(button_cell.map(|_| "column-step")).collect();
-    let rows = data.rows.iter().map(|row| {
-        columns
-            .iter()
-            .map(|(name, _)| display_cell(lang, data, row, name))
-            .chain(button_cell.map(|button_cell| button_cell(row)))
-            .collect()
-    });
-    let total = lang.format_number(data.rows.len());
-    let count = if data.complete {
-        PanelPart::Text(lang.with("report-count", "total", total))
-    } else {
-        PanelPart::Warning(lang.with("report-partial", "total", total))
-    };
-    let count = (!data.complete || !data.rows.is_empty()).then_some(count);
-    count.into_iter().chain(build_table(lang, &headers, rows)).collect()
 }
