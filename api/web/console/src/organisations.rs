@@ -17,7 +17,6 @@ use woad_ui::menu::MenuSection;
 use woad_ui::picker::PickerKind;
 use woad_ui::urls;
 
-use crate::access::tabs::{AccessTab, tabs};
 use crate::panel::{
     self, ActionButton, Panel, PanelForm, PanelPart, TableCell, build_table, cell_text, field_value, optional_input,
     optional_value, required_input,
@@ -103,7 +102,7 @@ async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
         }
         Panel {
             title,
-            tabs: tabs(lang, AccessTab::Organisations),
+            back_link: Some(("/identity-managers", lang.text("menu-identity-sources"))),
             notes: vec![lang.text("organisations-intro")],
             parts,
             ..Panel::default()
@@ -126,7 +125,7 @@ async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
         }
         Panel { title: organisation.name.clone(), back_link: Some((PATH, title)), parts, ..Panel::default() }
     };
-    Panel { action: PATH.to_owned(), errors, ..panel }.render(request, MenuSection::Access).await
+    Panel { action: PATH.to_owned(), errors, ..panel }.render(request, MenuSection::IdentitySources).await
 }
 
 async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -159,7 +158,7 @@ async fn delete(request: &AuthenticatedRequest, id: &str) -> Result<Response, Pa
     let paragraphs: Vec<String> = paragraphs.into_iter().filter(|paragraphs| !paragraphs.is_empty()).collect();
     panel::confirm(
         request,
-        MenuSection::Access,
+        MenuSection::IdentitySources,
         PATH,
         href(id),
         [lang.text("organisations-delete-title"), lang.text("panel-delete")],

@@ -13,13 +13,11 @@ use woad_ui::menu::MenuSection;
 use woad_ui::page;
 
 use super::role_list::{self, RoleList};
-use super::tabs::{AccessTab, tabs};
 
 #[derive(Template)]
 #[template(path = "roles.html")]
 struct RolesPage {
     layout: PageLayout,
-    tabs: Vec<(String, String, bool)>,
     list: RoleList,
 }
 
@@ -27,7 +25,7 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let failed = !errors.is_empty();
     let list = RoleList::load(request, None, errors).await?;
     let layout = PageLayout { failed, ..request.read(|view| request.layout(view, MenuSection::Access)).await? };
-    let template = RolesPage { layout, tabs: tabs(request.lang(), AccessTab::ApplicationRoles), list };
+    let template = RolesPage { layout, list };
     Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
 }
 

@@ -9,9 +9,7 @@ pub(crate) enum AccessTab {
     Scopes,
     ExchangePolicies,
     Explain,
-    ApplicationRoles,
     CedarPolicies,
-    Organisations,
 }
 
 /// A tab's URL and label, and whether it is the current tab.
