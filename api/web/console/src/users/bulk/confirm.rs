@@ -154,7 +154,6 @@ pub(super) async fn render(request: &AuthenticatedRequest, prompt: BulkPrompt) -
             .filter(|(_, argument)| !argument.is_empty()),
     );
     let page = ConfirmationPrompt {
-        document: None,
         title: format_for_users(lang, title_keys(prompt.kind), &prompt.targets.names, count),
         text: paragraphs,
         inputs: prompt.inputs,
