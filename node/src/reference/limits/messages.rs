@@ -1,5 +1,6 @@
 //! Limits on emails and webhooks.
 
+use woad_enrolment::invitation::link;
 use woad_identity::events::outbox;
 use woad_identity::lifecycle::email_rate_limit;
 
@@ -45,6 +46,8 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
             format_bytes(woad_enrolment::email::MAX_SOURCE_BYTES),
             "enough for any email of a readable length",
         ),
+        ("Uses of an invitation link", link::MAX_USES.to_string(), "limits the effect of a leaked link"),
+        ("Lifetime of an invitation link", format!("{} days", link::MAX_DAYS), "enough for an academic year"),
         (
             "Queue length at which urgent, notice, lifecycle and bulk messages are rejected, per realm and destination",
             outbox::Priority::ALL

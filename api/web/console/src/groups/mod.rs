@@ -11,7 +11,6 @@ mod member_actions;
 mod member_list;
 mod move_group;
 mod parent_field;
-pub(crate) mod picker;
 mod tree;
 pub(crate) mod undo;
 mod user_lookup;

@@ -1,4 +1,4 @@
-# The group tree, the group detail page and the group picker.
+# The group tree and the group detail page.
 tree-title = Gruppen
 tree-below-title = Untergruppen von { $group }
 tree-new = Neue Gruppe
@@ -28,11 +28,7 @@ tree-new-submit = Gruppe anlegen
 tree-new-done = Die Gruppe { $group } ist angelegt. Fügen Sie als Nächstes Personen hinzu.
 
 tree-unknown = Eine Gruppe mit diesem Namen steht Ihnen nicht zur Wahl.
-tree-choose = Bitte wählen
 tree-none-chosen = Keine
-tree-choose-hint = Ihr ganzer Name, zum Beispiel array/pulsars, oder ein Teil davon.
-tree-alike = Meinen Sie eine von diesen?
-tree-alike-more = { $number } weitere Gruppen haben das in ihrem Namen. Schreiben Sie mehr vom Namen, um sie zu finden.
 
 group-page-add = Mitglieder hinzufügen
 group-page-search = Mitglieder suchen

@@ -1,4 +1,4 @@
-# The group tree, the group detail page and the group picker.
+# The group tree and the group detail page.
 tree-title = Groups
 tree-below-title = Subgroups of { $group }
 tree-new = New group
@@ -28,11 +28,7 @@ tree-new-submit = Create group
 tree-new-done = The group { $group } was created. You can now add members.
 
 tree-unknown = There is no group of this name that you could choose.
-tree-choose = Please choose
 tree-none-chosen = None
-tree-choose-hint = Its full name, such as array/pulsars, or a part of it.
-tree-alike = Do you mean one of these?
-tree-alike-more = { $number } more groups have this in their names. Type more of the name to find them.
 
 group-page-add = Add members
 group-page-search = Search members

@@ -1,4 +1,4 @@
-# The group tree, the group detail page and the group picker.
+# The group tree and the group detail page.
 tree-title = Groupes
 tree-below-title = Sous-groupes : { $group }
 tree-new = Nouveau groupe
@@ -28,11 +28,7 @@ tree-new-submit = Créer le groupe
 tree-new-done = Le groupe { $group } est créé. Vous pouvez maintenant y ajouter des personnes.
 
 tree-unknown = Aucun groupe de ce nom n’est proposé.
-tree-choose = Faites un choix
 tree-none-chosen = Aucun
-tree-choose-hint = Son nom complet, par exemple array/pulsars, ou une partie.
-tree-alike = Cherchez-vous l’un de ces groupes ?
-tree-alike-more = { $number } autres groupes ont ces mots dans leur nom. Précisez le nom pour les trouver.
 
 group-page-add = Ajouter des membres
 group-page-search = Rechercher un membre

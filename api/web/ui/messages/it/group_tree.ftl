@@ -1,4 +1,4 @@
-# The group tree, the group detail page and the group picker.
+# The group tree and the group detail page.
 tree-title = Gruppi
 tree-below-title = Sottogruppi di { $group }
 tree-new = Nuovo gruppo
@@ -28,11 +28,7 @@ tree-new-submit = Crea il gruppo
 tree-new-done = Il gruppo { $group } è stato creato. Ora può aggiungere persone.
 
 tree-unknown = Non c’è un gruppo con questo nome che Lei possa scegliere.
-tree-choose = Faccia una scelta
 tree-none-chosen = Nessuno
-tree-choose-hint = Il nome completo, per esempio array/pulsars, o una sua parte.
-tree-alike = Intende uno di questi?
-tree-alike-more = Altri { $number } gruppi hanno queste parole nel nome. Scriva una parte più lunga per trovarli.
 
 group-page-add = Aggiungi membri
 group-page-search = Cerca membri
