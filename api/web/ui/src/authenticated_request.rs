@@ -198,7 +198,7 @@ impl AuthenticatedRequest {
         let mut menu = Menu::for_session(read, self.realm(), self.lang(), &self.session, &self.caller, Some(current))?;
         if let Some(entry) = menu.entry_mut(MenuSection::Requests) {
             let counts = PendingCounts::count(read, &self.page.call.realm, &self.caller)?;
-            entry.pending = counts.registrations + counts.group_requests + counts.claims;
+            entry.pending = counts.registrations + counts.group_requests + counts.claims + counts.deletions;
         }
         let outcome = match self.page.call.query.get(OUTCOME_PARAM) {
             Some(text) => FlashMessage::decode(read, self.realm(), self.user_id(), text)?,
