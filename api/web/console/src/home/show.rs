@@ -8,7 +8,7 @@ use woad_enrolment::group_request::display_name;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::ClientId;
-use woad_identity::access::Permission;
+use woad_identity::access::{self, Permission};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::layout::PageLayout;
@@ -27,6 +27,7 @@ struct HomePage {
     layout: PageLayout,
     /// Whether the user only has to return to a form in another tab.
     is_other_tab: bool,
+    can_open_overview: bool,
     heading: String,
     /// The account's status.
     text: String,
@@ -55,10 +56,13 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<HomePag
     let launcher = clients::list_links(view, reader, request.user_id(), after.as_ref())?;
     let (groups, has_more_groups) = groups::list(request, view, reader)?;
     let proxies = commands::proxy_snippets(request, view, reader)?;
+    let granted =
+        access::check_permissions(view, request.realm(), &request.caller, MenuSection::Overview.permissions())?;
     let given_name = user.name.as_ref().map(|name| name.given.clone()).filter(|name| !name.is_empty());
     Ok(HomePage {
         layout: request.layout(view, MenuSection::Home)?,
         is_other_tab: request.query_param("done") == "tab",
+        can_open_overview: granted.contains(&true),
         heading: lang.with("home-greeting", "name", given_name.unwrap_or_else(|| display_name(user))),
         text: match user.end_time_ms {
             0 => lang.text("home-active"),

@@ -27,6 +27,8 @@ async fn home_shows_clients_groups_and_pending_tasks() {
     let fixture = ConsoleFixture::new();
     let mira = fixture.browser("mira");
     assert!(mira.get("/home").await.contains_text("No applications yet"));
+    assert!(!mira.get("/home").await.contains_text("/overview"));
+    assert!(fixture.browser("ada").get("/home").await.contains_text("Open admin console"));
     create_client(&fixture, "sky", "Sky viewer");
     let page = mira.get("/home").await;
     assert!(page.contains_text("Where the pictures are.") && page.contains_text("href=\"https://sky.example/\""));

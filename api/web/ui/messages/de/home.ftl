@@ -45,6 +45,7 @@ home-deletions-go = Löschanträge prüfen
 home-deletion-go = Antrag ansehen
 
 home-greeting = Willkommen, { $name }
+home-overview = Administration öffnen
 home-active = Ihr Konto ist aktiv.
 home-active-until = Ihr Konto ist bis { $day } gültig.
 home-until = Bis { $day }

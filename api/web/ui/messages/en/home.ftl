@@ -45,6 +45,7 @@ home-deletions-go = Review deletions
 home-deletion-go = View request
 
 home-greeting = Welcome, { $name }
+home-overview = Open admin console
 home-active = Your account is active.
 home-active-until = Your account is valid until { $day }.
 home-until = Until { $day }

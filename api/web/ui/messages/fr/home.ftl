@@ -45,6 +45,7 @@ home-deletions-go = Examiner les suppressions
 home-deletion-go = Voir la demande
 
 home-greeting = Bienvenue, { $name }
+home-overview = Ouvrir l’administration
 home-active = Votre compte est actif.
 home-active-until = Votre compte est valable jusqu’au { $day }.
 home-until = Jusqu’au { $day }

@@ -45,6 +45,7 @@ home-deletions-go = Esamina le eliminazioni
 home-deletion-go = Vedi la richiesta
 
 home-greeting = Salve, { $name }
+home-overview = Apri l’amministrazione
 home-active = Il Suo account è attivo.
 home-active-until = Il Suo account è valido fino al { $day }.
 home-until = Fino al { $day }
