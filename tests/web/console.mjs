@@ -22,7 +22,7 @@ async function confirm(name, sure = name) {
 
 /** Opens a user's page through the search field in the header. */
 async function open(name) {
-  await type('Find people', name.split(' ')[0]);
+  await type('Find users', name.split(' ')[0]);
   await enter();
   await follow(new RegExp(`^${name}`));
 }
@@ -46,7 +46,7 @@ async function addUser() {
   await follow('Add user');
   await type('First name', 'Zoe');
   await type('Last name', 'Vogt');
-  await type('E-mail', 'zoe@example.org');
+  await type('Email', 'zoe@example.org');
   await push('Create user');
   await says('The user was created.');
   await look('user');

@@ -154,6 +154,10 @@ for (const [name, address] of Object.entries(asked.console)) {
 }
 await rut.goto(at(`/try?client=${asked.reader.id}`));
 await look(rut, 'console-try');
+await rut.goto(at('/people/import'));
+await rut.fill('#lines-users', 'user_name,name,email\nlholm,Lena Holm,lena@example.org\ncwei,Chen Wei,chen');
+await pressed(rut, 'main button:text-is("Preview")');
+await look(rut, 'console-people-import-preview');
 // Confirmation pages, and the messages shown after an action.
 for (const [name, page, button] of [
   ['suspend', 'people-one', 'Suspend…'],

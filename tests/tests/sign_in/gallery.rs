@@ -25,7 +25,7 @@ const DOWNLOADS: [&str; 2] = ["/account/data", "/saml/idp/metadata"];
 const WITH_PARAMETERS: &[&str] = &[
     "/access/role?",
     "/search?search=a",
-    "/people?choose=true",
+    "/people?only=expired",
     "/people?only=role",
     "/groups?below",
     "/applications/*/change?part=access",

@@ -106,7 +106,7 @@ async fn each_role_sees_what_it_can_act_on() {
     }
     assert!(fixture.browser("ada").get("/overview").await.contains_text("Waiting for 3 days."));
     assert!(
-        fixture.browser("ada").get("/people?only=ending").await.contains_text("1 person"),
+        fixture.browser("ada").get("/people?only=ending").await.contains_text("1 user, expiring"),
         "the linked list shows the user"
     );
     assert_eq!(fixture.browser("ben").get("/overview").await.status, 403, "a user without a role is denied");

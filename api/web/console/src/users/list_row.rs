@@ -51,11 +51,9 @@ impl UserRowDetails {
         let status = reader.sign_in_status(user)?;
         let mut groups = reader.user_groups(user.id())?;
         let last_group = groups.pop().map(|group| group.full_name.rsplit('/').next().unwrap_or_default().to_owned());
-        let last_sign_in = match reader.last_login(user.id())?.map(|time| now_ms.saturating_sub(time.0) / 1000) {
-            None => lang.text("users-never"),
-            Some(0..60) => lang.text("users-just-now"),
-            Some(seconds) => lang.with("users-ago", "duration", time_format::format_duration(lang, seconds)),
-        };
+        let last_sign_in = reader
+            .last_login(user.id())?
+            .map_or_else(|| lang.text("users-never"), |time| time_format::format_age(lang, now_ms, time.0).text);
         Ok(Self {
             email: user.row.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
             roles: role_labels::realm_role_labels(lang, &reader.user_roles(user)?),
