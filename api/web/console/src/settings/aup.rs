@@ -30,6 +30,8 @@ use super::summary;
 const PATH: &str = "/settings/rules";
 /// The value of `ACTION_FIELD` that removes the AUP.
 const REMOVE: &str = "remove";
+/// A longer text is previewed only on request, because the form already contains it twice.
+const MAX_AUTOMATIC_PREVIEW_BYTES: usize = 16 * 1024;
 
 #[derive(Template)]
 #[template(path = "settings_aup.html")]
@@ -62,14 +64,16 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let describe_deadline = |aup: &AcceptableUsePolicy| {
         lang.with("settings-aup-due", "day", time_format::format_date_time(lang, aup.terms.grace_until_ms).text)
     };
-let inputs = build_inputs(lang, aup.as_ref(), request.form(), &errors);
+    let inputs = build_inputs(lang, aup.as_ref(), request.form(), &errors);
+    let text = inputs.iter().find(|input| input.id == TEXT).map_or("", |input| input.value.as_str());
+    let has_preview = text.len() <= MAX_AUTOMATIC_PREVIEW_BYTES || request.form().has(ACTION_FIELD);
     let template = AupSettingsPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         signed_in_user_id: request.user_id().to_string(),
         now: summary::describe_aup(lang, aup.as_ref()),
         due: aup.as_ref().map(describe_deadline),
-        preview: inputs.iter().find(|input| input.id == TEXT).and_then(|input| render_text(&input.value)),
-inputs,
+        preview: if has_preview { render_text(text) } else { None },
+        inputs,
         layout: PageLayout { failed, ..layout },
         errors,
     };
@@ -190,7 +194,6 @@ async fn count_active_users(request: &AuthenticatedRequest) -> Result<usize, Pag
         .await
 }
 
-
 async fn confirm(
     request: &AuthenticatedRequest,
     before: Option<&AcceptableUsePolicy>,
@@ -200,8 +203,8 @@ async fn confirm(
     let lang = request.lang();
     let mut args = FluentArgs::new();
     let count = count_active_users(request).await?;
-args.set("count", count);
-args.set("users", lang.format_number(count));
+    args.set("count", count);
+    args.set("users", lang.format_number(count));
     args.set("day", time_format::format_date_time(lang, after.terms.grace_until_ms).text);
     args.set("days", after.terms.validity_days);
     let effect = match reason {
@@ -211,7 +214,7 @@ args.set("users", lang.format_number(count));
     };
     let fields =
         request.form().parameters().iter().filter(|(name, _)| !matches!(name.as_str(), "csrf" | CONFIRMATION_FIELD));
-let paragraphs = [effect, lang.text("settings-aup-preview"), after.document.url.clone()];
+    let paragraphs = [effect, lang.text("settings-aup-preview"), after.document.url.clone()];
     let prompt = ConfirmationPrompt {
         title: lang.text(if reason == SigningReason::ShorterValidity {
             "settings-aup-shorter-question"
@@ -219,7 +222,7 @@ let paragraphs = [effect, lang.text("settings-aup-preview"), after.document.url.
             "settings-aup-question"
         }),
         text: paragraphs.iter().filter(|text| !text.is_empty()).map(|text| plain(text)).collect(),
-document: render_text(&after.document.text),
+        document: render_text(&after.document.text),
         submit: lang.text(if reason == SigningReason::ShorterValidity {
             "settings-aup-shorter-submit"
         } else {
@@ -249,7 +252,7 @@ async fn remove(request: &AuthenticatedRequest) -> Result<Response, PageError> {
             action: PATH.to_owned(),
             fields: vec![(ACTION_FIELD.to_owned(), REMOVE.to_owned())],
             confirmation_value: version,
-is_destructive: true,
+            is_destructive: true,
             back_url: PATH.to_owned(),
             ..ConfirmationPrompt::default()
         };
