@@ -191,7 +191,7 @@ async function decide() {
 
 async function manageApplication() {
   await menu('Applications');
-  await type('Name, id or address', 'beam');
+  await type('Name, client ID or URL', 'beam');
   await enter();
   await follow(/^Beam log/);
   await follow('Settings: Beam log');

@@ -290,9 +290,9 @@ async fn clients_are_found_by_name_id_and_url() {
         ("search=SKY", "1 application found"),
         ("search=t11", "1 application found"),
         ("search=tools.example", "12 applications found"),
-        ("search=nothing", "No application has this in its name, id or address."),
+        ("search=nothing", "No application has this in its name, client ID or URLs."),
         ("only=suspended", "1 suspended application"),
-        ("only=approved", "No application is approved for everybody."),
+        ("only=approved", "No application skips the consent page."),
         ("", "13 applications"),
     ] {
         assert!(ada.get(&format!("/applications?{query}")).await.contains_text(expected), "{query}");

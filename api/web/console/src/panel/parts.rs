@@ -57,8 +57,6 @@ impl TableCell {
 }
 
 pub(crate) struct PanelForm {
-    /// Whether the form changes nothing and is submitted with GET.
-    pub(crate) uses_get: bool,
     pub(crate) hidden_fields: Vec<(&'static str, String)>,
     pub(crate) inputs: Vec<FormInput>,
     pub(crate) submit: String,
@@ -74,16 +72,7 @@ impl PanelForm {
             };
             inputs = inputs.into_iter().map(refill).collect();
         }
-        Self {
-            uses_get: false,
-            hidden_fields: vec![(ACTION_FIELD, action.to_owned())],
-            inputs,
-            submit: request.lang().text(submit),
-        }
-    }
-
-    pub(crate) fn get(lang: Lang, inputs: Vec<FormInput>, submit: &str) -> Self {
-        Self { uses_get: true, hidden_fields: Vec::new(), inputs, submit: lang.text(submit) }
+        Self { hidden_fields: vec![(ACTION_FIELD, action.to_owned())], inputs, submit: request.lang().text(submit) }
     }
 
     pub(crate) fn with_hidden(mut self, name: &'static str, value: impl Into<String>) -> Self {
@@ -98,7 +87,6 @@ pub(crate) enum PanelPart {
     /// An empty state.
     Empty(String),
     Warning(String),
-    Code(String),
     /// A row of links, each a URL and a label.
     Links(Vec<(String, String)>),
     Buttons(Vec<ActionButton>),

@@ -1,6 +1,6 @@
 # Client administration.
 clients-add = Anwendung hinzufügen
-clients-search = Name, Kennung oder Adresse
+clients-search = Name, Client-ID oder URL
 client-list-empty = Hier erscheinen Anwendungen
 client-list-empty-detail = Websites, Programme und Dienste, die Benutzer über diesen Realm anmelden.
 client-list-no-match = Keine passenden Anwendungen
@@ -11,8 +11,8 @@ clients-filter = Welche Anwendungen
 clients-all = Alle
 clients-only-suspended = Gesperrt
 clients-only-unused = Seit 90 Tagen ungenutzt
-clients-only-registered = Von Mitgliedern angemeldet
-clients-only-approved = Für alle erlaubt
+clients-only-registered = Selbst registriert
+clients-only-approved = Ohne Zustimmungsseite
 clients-count = { $count ->
     [0] Es gibt noch keine Anwendung.
     [one] 1 Anwendung
@@ -45,12 +45,12 @@ clients-count-found = { $count ->
 }
 clients-too-many = Mehr als { $number } Anwendungen
 clients-name = Anwendung
-clients-what = Was sie ist
-clients-where = Wo
+clients-what = Typ
+clients-where = Host
 clients-used = Zuletzt genutzt
-clients-never = nie
-clients-suspended = gesperrt
-clients-approved = für alle erlaubt
+clients-never = Nie
+clients-suspended = Gesperrt
+clients-approved = Ohne Zustimmungsseite
 clients-website = Webanwendung
 clients-page = Single-Page-Anwendung
 clients-program = Native Anwendung

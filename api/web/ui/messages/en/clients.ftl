@@ -1,6 +1,6 @@
 # Client administration.
 clients-add = Add an application
-clients-search = Name, id or address
+clients-search = Name, client ID or URL
 client-list-empty = Applications appear here
 client-list-empty-detail = Websites, programs and services that use this realm to sign users in.
 client-list-no-match = No matching applications
@@ -11,8 +11,8 @@ clients-filter = Which applications
 clients-all = All
 clients-only-suspended = Suspended
 clients-only-unused = Unused for 90 days
-clients-only-registered = Registered by people
-clients-only-approved = Approved for everybody
+clients-only-registered = Self-registered
+clients-only-approved = No consent page
 clients-count = { $count ->
     [0] No application yet.
     [one] 1 application
@@ -29,28 +29,28 @@ clients-count-unused = { $count ->
    *[other] { $count } applications were not used for 90 days
 }
 clients-count-registered = { $count ->
-    [0] Nobody registered an application.
-    [one] 1 application that somebody registered
-   *[other] { $count } applications that people registered
+    [0] No application is self-registered.
+    [one] 1 self-registered application
+   *[other] { $count } self-registered applications
 }
 clients-count-approved = { $count ->
-    [0] No application is approved for everybody.
-    [one] 1 application is approved for everybody
-   *[other] { $count } applications are approved for everybody
+    [0] No application skips the consent page.
+    [one] 1 application skips the consent page
+   *[other] { $count } applications skip the consent page
 }
 clients-count-found = { $count ->
-    [0] No application has this in its name, id or address.
+    [0] No application has this in its name, client ID or URLs.
     [one] 1 application found
    *[other] { $count } applications found
 }
 clients-too-many = More than { $number } applications
 clients-name = Application
-clients-what = What it is
-clients-where = Where
+clients-what = Type
+clients-where = Host
 clients-used = Last used
-clients-never = never
-clients-suspended = suspended
-clients-approved = approved for everybody
+clients-never = Never
+clients-suspended = Suspended
+clients-approved = No consent page
 clients-website = Web application
 clients-page = Single-page application
 clients-program = Native application

@@ -1,6 +1,6 @@
 # Client administration.
 clients-add = Ajouter une application
-clients-search = Nom, identifiant ou adresse
+clients-search = Nom, ID client ou URL
 client-list-empty = Les applications apparaissent ici
 client-list-empty-detail = Sites, programmes et services qui utilisent ce domaine pour la connexion.
 client-list-no-match = Aucune application correspondante
@@ -11,8 +11,8 @@ clients-filter = Quelles applications
 clients-all = Toutes
 clients-only-suspended = Suspendues
 clients-only-unused = Inutilisées depuis 90 jours
-clients-only-registered = Déclarées par des membres
-clients-only-approved = Autorisées pour tous
+clients-only-registered = Auto-enregistrées
+clients-only-approved = Sans page de consentement
 clients-count =
     { $count ->
         [0] Aucune application pour l’instant.
@@ -52,11 +52,11 @@ clients-count-found =
 clients-too-many = Plus de { $number } applications
 clients-name = Application
 clients-what = Type
-clients-where = Adresse
+clients-where = Hôte
 clients-used = Dernière utilisation
-clients-never = jamais
-clients-suspended = suspendue
-clients-approved = autorisée pour tous
+clients-never = Jamais
+clients-suspended = Suspendue
+clients-approved = Sans page de consentement
 clients-website = Application web
 clients-page = Application monopage
 clients-program = Application native

@@ -1,6 +1,6 @@
 # Client administration.
 clients-add = Aggiungi un’applicazione
-clients-search = Nome, ID o indirizzo
+clients-search = Nome, ID client o URL
 client-list-empty = Le applicazioni compaiono qui
 client-list-empty-detail = Siti, programmi e servizi che usano questo realm per l’accesso.
 client-list-no-match = Nessuna applicazione corrispondente
@@ -11,8 +11,8 @@ clients-filter = Quali applicazioni
 clients-all = Tutte
 clients-only-suspended = Sospese
 clients-only-unused = Non usate da 90 giorni
-clients-only-registered = Registrate da membri
-clients-only-approved = Consentite per tutti
+clients-only-registered = Autoregistrate
+clients-only-approved = Senza pagina di consenso
 clients-count =
     { $count ->
         [0] Nessuna applicazione per ora.
@@ -52,11 +52,11 @@ clients-count-found =
 clients-too-many = Più di { $number } applicazioni
 clients-name = Applicazione
 clients-what = Tipo
-clients-where = Indirizzo
+clients-where = Host
 clients-used = Ultimo uso
-clients-never = mai
-clients-suspended = sospesa
-clients-approved = consentita per tutti
+clients-never = Mai
+clients-suspended = Sospesa
+clients-approved = Senza pagina di consenso
 clients-website = Applicazione web
 clients-page = Applicazione a pagina singola
 clients-program = Applicazione nativa
