@@ -32,7 +32,7 @@ async fn without_quorum_sign_in_fails_with_an_explanation() {
         let login = format!("/login?continue={consent}");
         let failed = browser.sign_in(&login, "alice", PASSWORD).await;
         assert!(
-            failed.text.contains(&format!("<a class=\"button\" href=\"{login}\">Try again</a>")),
+            failed.text.contains(&format!("<a class=\"button primary\" href=\"{login}\">Try again</a>")),
             "{}",
             failed.text
         );

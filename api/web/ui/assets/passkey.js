@@ -78,8 +78,9 @@ function enableSignIn(link) {
     pending?.abort();
     pending = new AbortController();
     const answer = await get(options, { mediation, signal: pending.signal });
-    const form = Object.assign(document.createElement("form"), { method: "post", action: link.href, hidden: true });
+    const form = Object.assign(document.createElement("form"), { method: "post", action: link.pathname, hidden: true });
     addField(form, "csrf", link.dataset.proof);
+    for (const [name, value] of new URLSearchParams(link.search)) addField(form, name, value);
     link.after(form);
     submit(form, answer);
   }
