@@ -19,7 +19,9 @@ export function keyboard(page) {
     // The minimum number of Tab presses, to avoid querying the browser after each one. Radio buttons share one tab stop.
     const ahead = () =>
       wanted.evaluate((element) => {
-        if (element === document.activeElement) return getComputedStyle(element).outlineStyle;
+        // The focus of a picker's text field is drawn around the whole picker.
+        const outlined = element.matches('.picker input') ? element.closest('.picker') : element;
+        if (element === document.activeElement) return getComputedStyle(outlined).outlineStyle;
         const all = [...document.querySelectorAll('a[href], button, summary, select, textarea, input:not([type=radio])')];
         const places = all.filter((one) => one.checkVisibility());
         const from = places.indexOf(document.activeElement);
