@@ -3,6 +3,7 @@
 use woad_http::Form;
 
 use crate::expiry_date;
+pub use crate::input_choice::InputChoice;
 use crate::picker::{PickerKind, PickerState};
 
 /// The kind of control that a field uses.
@@ -23,25 +24,6 @@ pub enum InputKind {
     Date,
     /// A search field for users, groups, applications or roles: see [`crate::picker`].
     Picker(PickerState),
-}
-
-/// One option of a radio group or drop-down list.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct InputChoice {
-    /// The value that the form submits.
-    pub value: String,
-    /// The option's label.
-    pub text: String,
-    /// An explanation of the option; empty if the label is enough.
-    pub hint: String,
-}
-
-impl InputChoice {
-    /// Creates an option without a hint.
-    #[must_use]
-    pub fn new(value: impl Into<String>, label: impl Into<String>) -> Self {
-        Self { value: value.into(), text: label.into(), hint: String::new() }
-    }
 }
 
 /// A form field.

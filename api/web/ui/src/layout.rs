@@ -45,7 +45,7 @@ impl PageLayout {
             lang,
             organisation: realm.map(organisation_name).unwrap_or_default(),
             logo_url: None,
-accent: realm.and_then(|realm| realm.row.accent()),
+            accent: realm.and_then(|realm| realm.row.accent()),
             help_url: realm.and_then(|realm| support::href(&realm.row)),
             privacy_url: realm.map(|realm| realm.row.privacy_url.clone()).filter(|url| !url.is_empty()),
             languages: Vec::new(),

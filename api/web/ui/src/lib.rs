@@ -28,6 +28,7 @@ pub mod html;
 pub mod i18n;
 pub mod icons;
 pub mod input;
+mod input_choice;
 pub mod language_switcher;
 pub mod layout;
 pub mod locale;

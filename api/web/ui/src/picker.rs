@@ -10,7 +10,7 @@ use woad_http::Form;
 use woad_identity::text::trim;
 
 use crate::form_fields::PRESERVED_FIELD;
-use crate::input::InputChoice;
+use crate::input_choice::InputChoice;
 
 const SELECTED_SUFFIX: &str = "-picked";
 
