@@ -74,6 +74,22 @@ impl<'a> Browser<'a> {
         }
     }
 
+    /// Opens a page, and submits the first form of its main content with one more field. The form must be accepted.
+    pub(super) async fn submit(&mut self, url: &Url, name: &str, value: &str) -> Result<(), DemoError> {
+        let (_, _, page) = self.send(url, None).await?;
+        let form = page.split_once("<main").and_then(|(_, main)| find_post_form(main));
+        let mut form = form.ok_or_else(|| self.unexpected_response(format!("no form at {}", url.path())))?;
+        form.fields.push((name.to_owned(), value.to_owned()));
+        let action =
+            url.join(&form.action).map_err(|_| self.unexpected_response("the form action is not a valid URL"))?;
+        let (status, ..) = self.send(&action, Some(form.fields)).await?;
+        if status.is_redirection() {
+            Ok(())
+        } else {
+            Err(self.unexpected_response(format!("{status} at {}", action.path())))
+        }
+    }
+
     fn fill_form(&self, fields: Vec<(String, String)>) -> Vec<(String, String)> {
         let fields = fields.into_iter().filter(|(name, _)| name != DENY_BUTTON);
         let fill_field = |name: &str, value: String| match name {

@@ -82,7 +82,7 @@ pub(super) async fn submit_and_confirm(
 }
 
 /// Sends a request, and checks the response's HTTP status and registration status.
-pub(super) async fn send_and_check(
+async fn send_and_check(
     node: &DemoNode,
     request_label: &'static str,
     request: RequestBuilder,

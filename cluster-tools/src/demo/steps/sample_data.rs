@@ -2,13 +2,14 @@
 
 use std::process::Stdio;
 
-use reqwest::StatusCode;
+use reqwest::Url;
 use serde_json::json;
 use tokio::process::Command;
 use woad_admin_api::ShellVariable;
 
-use super::registration::{send_and_check, submit_and_confirm};
+use super::registration::submit_and_confirm;
 use super::{DemoCredentials, SeededRealm};
+use crate::demo::browser::Browser;
 use crate::demo::cluster::DemoCluster;
 use crate::demo::error::DemoError;
 use crate::demo::node::DemoNode;
@@ -50,7 +51,7 @@ pub(super) async fn run(
             json!({ "username": user_name, "givenname": given, "familyname": family, "email": email, "notes": notes });
         submit_and_confirm(&node, &node, &applicant, reporter).await?;
     }
-    request_membership(&node, seeded, reporter).await?;
+    request_membership(&node, seeded).await?;
     reporter.print_result(
         "Five applications, their roles, policies and a webhook were added. Three requests await approval.",
     );
@@ -70,10 +71,13 @@ async fn run_command(cluster: &DemoCluster, node: &DemoNode, realm: &str, line: 
 }
 
 /// Signs Alice in to a client, and has her request a group membership.
-async fn request_membership(node: &DemoNode, seeded: &SeededRealm, reporter: &Reporter) -> Result<(), DemoError> {
+async fn request_membership(node: &DemoNode, seeded: &SeededRealm) -> Result<(), DemoError> {
     let (code, verifier, _) = user_flows::sign_in(node, &seeded.public_client_id, &seeded.alice).await?.value;
-    let tokens = user_flows::exchange_code(node, &seeded.public_client_id, &code, &verifier).await?.value;
-    let body = json!({ "groupName": "atlas/production", "notes": "I coordinate the next reprocessing campaign." });
-    let request = node.client.post(format!("{}/iam/group_requests", node.url)).bearer_auth(tokens.access).json(&body);
-    send_and_check(node, "POST /iam/group_requests", request, StatusCode::OK, "PENDING", reporter).await.map(drop)
+    user_flows::exchange_code(node, &seeded.public_client_id, &code, &verifier).await?;
+    let page = format!("{}/account/groups", node.url);
+    let url = Url::parse_with_params(&page, [("group", "atlas/production")])
+        .map_err(|_| DemoError::CheckFailed(format!("{page} is not a valid URL")))?;
+    let mut browser = Browser::new(node, &seeded.alice);
+    browser.navigate_until(url.clone(), &page).await?;
+    browser.submit(&url, "notes", "I coordinate the next reprocessing campaign.").await
 }
