@@ -280,7 +280,7 @@ async fn new_recovery_codes_replace_the_old_ones_and_a_reset_removes_everything(
 
     fixture.run_operation(|tx| factor::reset(tx, &vo(), ALICE, &Caller::system()));
     assert!(!is_signed_in(&later_browser).await);
-    assert!(fixture.signed_in("alice").await.get("/account/security").await.contains_text("You have none"));
+    assert!(fixture.signed_in("alice").await.get("/account/security").await.contains_text("You have no second factor"));
 }
 
 #[tokio::test]

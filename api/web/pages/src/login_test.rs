@@ -27,7 +27,7 @@ async fn user_signs_in_and_sees_their_account() {
         assert!(set.ends_with("; Path=/; Secure; HttpOnly; SameSite=Lax") || set.contains("SameSite=Lax; Max-Age="));
     }
     assert!(response.cookie("__Host-woad-csrf").unwrap().contains("Max-Age=0"));
-    let account = browser.get("/account").await;
+    let account = browser.get("/account/security").await;
     assert!(account.contains_text("alice") && account.contains_text("You are signed in at one place."));
     let home = browser.get("/").await;
     assert_eq!((home.status, home.location()), (303, "/home"));

@@ -89,6 +89,7 @@ account-password-text = Das meldet Sie überall ab und beendet jedes Token, das 
 account-certificate-ended = Dieses Zertifikat ist abgelaufen. Verknüpfen Sie das erneuerte.
 account-certificate-ends-soon = Dieses Zertifikat endet in { $duration }. Erneuern Sie es und melden Sie sich einmal mit dem neuen an.
 account-certificate-link = Zertifikat dieses Browsers verknüpfen
+account-certificate-remove = Dieses Zertifikat entfernen
 account-certificate-last = Sie könnten sich nicht mehr anmelden: Dieses Zertifikat ist der einzige Weg in Ihr Konto. Setzen Sie zuerst ein Passwort oder verknüpfen Sie ein anderes Zertifikat.
 
 account-data = Ihre Daten

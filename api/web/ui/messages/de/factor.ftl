@@ -1,5 +1,5 @@
 # Multi-factor authentication: verification, setup, passkeys, recovery codes and the account's list of factors.
-factor-heading = Zweiter Faktor
+factor-heading = Bestätigung in zwei Schritten
 factor-title = Bestätigen Sie, dass Sie es sind
 factor-text = Das Konto { $user } hat einen zweiten Faktor.
 factor-code = Sechsstelliger Code aus Ihrer Authenticator-App
@@ -86,7 +86,7 @@ factor-renew = Neue Wiederherstellungscodes erzeugen
 factor-renew-title = Neue Wiederherstellungscodes erzeugen?
 factor-renew-text = Ihre bisherigen Codes gelten dann nicht mehr.
 
-factor-none = Sie haben keinen: Wer Ihr Passwort kennt, kann sich als Sie anmelden.
+factor-none = Sie haben keinen zweiten Faktor. Wer Ihr Passwort kennt, kann sich als Sie anmelden.
 factor-alone = meldet allein an
 factor-remove-title = Diesen zweiten Faktor entfernen?
 factor-remove-text = Sie können sich damit nicht mehr anmelden. Ist es Ihr letzter, verfallen auch Ihre Wiederherstellungscodes, und Ihr Passwort allein öffnet Ihr Konto.

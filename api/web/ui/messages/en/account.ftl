@@ -89,6 +89,7 @@ account-password-text = Changing your password signs you out everywhere and revo
 account-certificate-ended = This certificate has expired. Link the renewed one.
 account-certificate-ends-soon = This certificate ends in { $duration }. Renew it, and sign in once with the new one.
 account-certificate-link = Link the certificate of this browser
+account-certificate-remove = Remove this certificate
 account-certificate-last = You could not sign in any more: this certificate is the only way into your account. Set a password or link another certificate first.
 
 account-data = Your data

@@ -1,5 +1,5 @@
 # Multi-factor authentication: verification, setup, passkeys, recovery codes and the account's list of factors.
-factor-heading = Second factor
+factor-heading = Two-step verification
 factor-title = Confirm that it is you
 factor-text = The account { $user } has a second factor.
 factor-code = Six-digit code from your authenticator app
@@ -86,7 +86,7 @@ factor-renew = Make new recovery codes
 factor-renew-title = Make new recovery codes?
 factor-renew-text = The codes that you have now will no longer work.
 
-factor-none = You have none: whoever knows your password can sign in as you.
+factor-none = You have no second factor, so anyone who knows your password can sign in as you.
 factor-alone = signs in alone
 factor-remove-title = Remove this second factor?
 factor-remove-text = You can no longer sign in with it. If it is your last one, your recovery codes go too, and your password alone opens your account.

@@ -89,6 +89,7 @@ account-password-text = Ce changement vous déconnecte partout et annule tous le
 account-certificate-ended = Ce certificat a expiré. Associez celui qui le remplace.
 account-certificate-ends-soon = Ce certificat expire dans { $duration }. Renouvelez-le, puis connectez-vous une fois avec le nouveau.
 account-certificate-link = Associer le certificat de ce navigateur
+account-certificate-remove = Retirer ce certificat
 account-certificate-last = Vous ne pourriez plus vous connecter : ce certificat est le seul accès à votre compte. Choisissez d’abord un mot de passe ou associez un autre certificat.
 
 account-data = Vos données

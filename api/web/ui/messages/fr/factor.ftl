@@ -1,5 +1,5 @@
 # Multi-factor authentication: verification, setup, passkeys, recovery codes and the account's list of factors.
-factor-heading = Second facteur
+factor-heading = Validation en deux étapes
 factor-title = Confirmez que c’est bien vous
 factor-text = Le compte { $user } a un second facteur.
 factor-code = Code à six chiffres de votre application d’authentification
@@ -86,7 +86,7 @@ factor-renew = Créer de nouveaux codes de secours
 factor-renew-title = Créer de nouveaux codes de secours ?
 factor-renew-text = Vos codes actuels ne seront plus valables.
 
-factor-none = Vous n’en avez pas : quiconque connaît votre mot de passe peut se connecter à votre place.
+factor-none = Vous n’avez pas de second facteur : votre mot de passe suffit pour se connecter à votre place.
 factor-alone = suffit seule
 factor-remove-title = Retirer ce second facteur ?
 factor-remove-text = Vous ne pourrez plus l’utiliser pour vous connecter. Si c’est le dernier, vos codes de secours disparaissent aussi et votre mot de passe seul ouvre votre compte.

@@ -89,6 +89,7 @@ account-password-text = Cambiandola esce da tutte le sessioni e annulla tutti i 
 account-certificate-ended = Questo certificato è scaduto. Colleghi quello rinnovato.
 account-certificate-ends-soon = Questo certificato scade tra { $duration }. Lo rinnovi e acceda una volta con quello nuovo.
 account-certificate-link = Collega il certificato di questo browser
+account-certificate-remove = Rimuovi questo certificato
 account-certificate-last = Non potrebbe più accedere: questo certificato è l’unica via di accesso al Suo account. Imposti prima una password o colleghi un altro certificato.
 
 account-data = I Suoi dati

@@ -1,5 +1,5 @@
 # Multi-factor authentication: verification, setup, passkeys, recovery codes and the account's list of factors.
-factor-heading = Secondo fattore
+factor-heading = Verifica in due passaggi
 factor-title = Confermi la Sua identità
 factor-text = L’account { $user } ha un secondo fattore.
 factor-code = Codice a sei cifre dell’app di autenticazione
@@ -86,7 +86,7 @@ factor-renew = Crea nuovi codici di recupero
 factor-renew-title = Creare nuovi codici di recupero?
 factor-renew-text = I codici attuali non saranno più validi.
 
-factor-none = Non ne ha: chi conosce la Sua password può accedere al Suo posto.
+factor-none = Non ha un secondo fattore: chi conosce la Sua password può accedere al posto Suo.
 factor-alone = basta da sola
 factor-remove-title = Rimuovere questo secondo fattore?
 factor-remove-text = Non potrà più usarlo per accedere. Se è l’ultimo, anche i codici di recupero decadono e la sola password apre l’account.
