@@ -12,6 +12,7 @@ mod delete;
 pub(crate) mod duration;
 mod edit;
 mod guides;
+mod highlight;
 mod integration;
 mod kind;
 mod list;

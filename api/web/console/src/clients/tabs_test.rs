@@ -140,7 +140,7 @@ async fn custom_claim_is_added_previewed_edited_and_deleted() {
     }
     let revision = fixture.revision();
     let preview = ada.get("/applications/sky/claims?user=mira").await;
-    assert!(preview.contains_text("\"login\": \"MIRA\"") && !preview.text.contains("eyJ"));
+    assert!(preview.contains_text("\"login\"</span>: <span class=\"v\">\"MIRA\"") && !preview.text.contains("eyJ"));
     assert_eq!(fixture.revision(), revision);
 
     let form = ada.get("/applications/sky/claim?name=login").await;
@@ -219,7 +219,10 @@ async fn new_client_has_settings_to_paste_and_no_weak_spot() {
     let ada = fixture.browser("ada");
     let fields = [("name", "Étoile Hub"), ("lines-back", "hub.example/hub/oauth_callback")];
     let created = edit(&ada, NEW, &fields).await;
-    assert!(created.contains_text("client_id = \"etoile-hub\"") && !created.contains_text("YOUR_CLIENT_SECRET"));
+    assert!(
+        created.contains_text("client_id = <span class=\"v\">\"etoile-hub\"")
+            && !created.contains_text("YOUR_CLIENT_SECRET")
+    );
     assert!(ada.get("/applications/etoile-hub/integration").await.contains_text("YOUR_CLIENT_SECRET"));
     create_client(&fixture, "without-pkce", json!({}));
     let findings = ada.get("/reports/weak?as=csv").await.text;

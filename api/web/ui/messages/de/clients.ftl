@@ -66,7 +66,7 @@ clients-defaults = Fragt nach Zustimmung · verlangt PKCE · Dauer des Zugriffs:
 clients-create = Anwendung anlegen
 clients-create-hint = Danach erhalten Sie Zugangsdaten und Einstellungen zum Einfügen.
 clients-created-title = Anwendung angelegt
-clients-created = { $name } kann jetzt genutzt werden
+clients-created = { $name } ist bereit
 clients-created-before = Diese Anwendung wurde schon angelegt und ihr Geheimnis dabei gezeigt. Wenn es verloren ist, machen Sie ein neues.
 
 clients-save = Änderungen speichern

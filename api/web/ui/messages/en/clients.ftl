@@ -66,7 +66,7 @@ clients-defaults = Asks for consent · requires PKCE · keeps its access for { $
 clients-create = Create application
 clients-create-hint = Next, you get its credentials and settings to paste.
 clients-created-title = Application created
-clients-created = { $name } can be used now
+clients-created = { $name } is ready
 clients-created-before = This application was created before, and its secret was shown then. If it is lost, make a new one.
 
 clients-save = Save changes

@@ -72,7 +72,7 @@ clients-defaults = Demande le consentement · exige PKCE · garde son accès pen
 clients-create = Créer l’application
 clients-create-hint = Vous recevrez ensuite ses identifiants et les paramètres à coller.
 clients-created-title = Application créée
-clients-created = { $name } : tout est prêt
+clients-created = L’application { $name } est prête
 clients-created-before = Cette application a déjà été créée, et son secret a été affiché à ce moment-là. S’il est perdu, créez-en un nouveau.
 
 clients-save = Enregistrer

@@ -72,7 +72,7 @@ clients-defaults = Chiede il consenso · richiede PKCE · mantiene l’accesso p
 clients-create = Crea l’applicazione
 clients-create-hint = Seguono le credenziali e le impostazioni da incollare.
 clients-created-title = Applicazione creata
-clients-created = { $name }: tutto pronto
+clients-created = L’applicazione { $name } è pronta
 clients-created-before = Questa applicazione è già stata creata e il suo segreto è stato mostrato allora. Se è andato perso, ne crei uno nuovo.
 
 clients-save = Salva modifiche
