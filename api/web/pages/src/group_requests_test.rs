@@ -24,9 +24,7 @@ fn fixture_with_groups() -> Fixture {
 
 /// Returns the names of the checkboxes on the requests page.
 async fn checkbox_names(browser: &Browser<'_>) -> Vec<String> {
-    let page = browser.get(PAGE).await.elements();
-    let field_names = page.iter().filter_map(|element| element.get("name")).filter(|name| name.starts_with("request-"));
-    field_names.map(str::to_owned).collect()
+    crate::register_test::checkbox_names(&browser.get(PAGE).await)
 }
 
 /// Returns the value of the first button with this name.

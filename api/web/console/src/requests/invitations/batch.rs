@@ -92,7 +92,7 @@ impl InvitationBatch<'_> {
         })
     }
 
-    /// Invites each entry that needs an invitation, so that an extended list can be pasted again.
+    /// Invites each entry that needs an invitation, so that an extended list can be pasted again. Failures come first.
     pub(crate) async fn send_all(&self, entries: Vec<ListEntry>) -> Result<Vec<(ListEntry, InviteOutcome)>, PageError> {
         let skipped = self.request.read(|view| self.find_skipped(view, &entries)).await?;
         let mut results = Vec::with_capacity(entries.len());
@@ -103,6 +103,7 @@ impl InvitationBatch<'_> {
             };
             results.push((entry, outcome));
         }
+        results.sort_by_key(|(_, outcome)| !outcome.is_failure());
         Ok(results)
     }
 
