@@ -113,7 +113,7 @@ async fn email_arrives_unchanged() {
 
 #[tokio::test]
 async fn image_is_attached_to_the_html_alternative() {
-    let (server, transcript) = start_server(&[]).await;
+    let (server, transcript) = start_server(&[(".", "250 2.0.0 queued")]).await;
     let email = OutgoingEmail { inline_png: Some(("a@b", b"\x89PNG".as_slice())), ..test_email("<img src=cid:a@b>") };
     server.prepare_delivery(&email, || ()).await.unwrap().deliver().await.unwrap();
     let transcript = transcript.lock().unwrap().clone();

@@ -264,7 +264,10 @@ mod tests {
         assert_eq!(emails.len(), 2, "the newer digest replaces the unsent one");
         let (email, text) = &emails[0];
         assert!(email.to.ends_with("@example.org"));
-        assert!(text.contains("account: 29") && text.contains("- Applicant 29") && text.contains("19 more"), "{text}");
+        assert!(
+            text.contains("Registration requests: 29") && text.contains("- Applicant 29") && text.contains("19 more"),
+            "{text}"
+        );
         fixture.advance_time(MIN_INTERVAL);
         assert_eq!(run_job(&fixture), 0, "there are no new requests");
     }
@@ -290,6 +293,6 @@ mod tests {
         }
         let due_messages = fixture.memory_store.with_view(outbox::list_due).unwrap().due;
         assert_eq!(due_messages.len(), 2, "one email per administrator");
-        assert!(queued_emails(&fixture).iter().all(|(_, text)| text.contains("account: 3")));
+        assert!(queued_emails(&fixture).iter().all(|(_, text)| text.contains("Registration requests: 3")));
     }
 }

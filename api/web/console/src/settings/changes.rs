@@ -10,7 +10,11 @@ use woad_ui::input::FormInput;
 use super::section::SettingChange;
 
 /// Collects the fields that the form changes.
-pub(super) fn collect_changes(lang: Lang, form: &Form, stored: Vec<FormInput>) -> Result<Vec<SettingChange>, FormErrors> {
+pub(super) fn collect_changes(
+    lang: Lang,
+    form: &Form,
+    stored: Vec<FormInput>,
+) -> Result<Vec<SettingChange>, FormErrors> {
     let mut changes = Vec::new();
     let mut errors = FormErrors::empty();
     for input in stored {
@@ -37,6 +41,16 @@ pub(super) fn redisplay(stored: FormInput, form: &Form, errors: &FormErrors) -> 
     let original_value = stored.original_value.clone();
     let submitted = stored.with_submitted(form);
     if errors.has(&submitted.id) { FormInput { original_value, ..submitted } } else { submitted }
+}
+
+/// Replaces the typed values with the saved ones, such as `2 hours` with `2h`, so that undoing is not a conflict.
+pub(super) fn with_saved_values(mut changes: Vec<SettingChange>, saved: &[FormInput]) -> Vec<SettingChange> {
+    for change in &mut changes {
+        if let Some(input) = saved.iter().find(|input| input.id == change.field) {
+            change.to.clone_from(&input.value);
+        }
+    }
+    changes
 }
 
 /// Returns the message for saved changes, with a button that submits their reversal to `action`.

@@ -16,12 +16,12 @@ use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::page;
 
-use super::changes::{collect_changes, redisplay, report_saved};
-use super::{setting, summary};
-use crate::picker;
+use super::changes::{collect_changes, redisplay, report_saved, with_saved_values};
 use super::logo::LogoView;
 use super::section::{SettingChange, SettingFormError, SettingsSection};
+use super::{setting, summary};
 use crate::path::SettingsSectionPath;
+use crate::picker;
 
 #[derive(Template)]
 #[template(path = "settings_edit.html")]
@@ -63,22 +63,23 @@ pub(super) async fn render(
         // A caller who may not change these settings gets no form.
         request.authorize_read(view, section.required_permission(&realm)?)?;
         let logo = realm::get_logo(view, &realm.key)?.map(|logo| logo.revision);
-let summary = summary::describe_section(lang, section.name, &realm)?;
+        let summary = summary::describe_section(lang, section.name, &realm)?;
         Ok((request.layout(view, MenuSection::Settings)?, section.build_inputs(lang, view, &realm)?, logo, summary))
     });
     let (layout, stored, logo, summary) = page_data.await?;
     // The logo has its own form, which has none of these fields.
-let is_submitted = request.page.call.parts.uri.path() != "/settings/logo";
-let fill = |input| if is_submitted { redisplay(input, request.form(), &errors) } else { input };
-let mut inputs: Vec<FormInput> = stored.into_iter().map(fill).collect();
-picker::populate(request, &mut inputs).await?;
+    let is_submitted = request.page.call.parts.uri.path() != "/settings/logo";
+    let fill = |input| if is_submitted { redisplay(input, request.form(), &errors) } else { input };
+    let mut inputs: Vec<FormInput> = stored.into_iter().map(fill).collect();
+    picker::populate(request, &mut inputs).await?;
     let failed = !errors.is_empty() || logo_error.is_some();
     let template = EditSettingsPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         signed_in_user_id: request.user_id().to_string(),
         title: lang.text(section.title),
         action: section.href(),
-        summary, inputs,
+        summary,
+        inputs,
         logo: (section.name == "name").then(|| LogoView::new(logo, logo_error)),
         layout: PageLayout { failed, ..layout },
         errors,
@@ -95,7 +96,6 @@ pub(super) async fn show(
     let section = path_section(&request, &path)?;
     render(&request, section, FormErrors::empty(), None).await
 }
-
 
 /// Converts a domain error to an error on a form field.
 fn to_setting_error(
@@ -121,7 +121,7 @@ pub(super) async fn submit(
     WithPath(call, path): WithPath<PageCall, SettingsSectionPath>,
 ) -> Result<Response, PageError> {
     let mut request = AuthenticatedRequest::for_form(services, call).await?;
-request.page.call.form = setting::convert_group_lists(request.form());
+    request.page.call.form = setting::convert_group_lists(request.form());
     let section = path_section(&request, &path)?;
     if request.is_redisplay() {
         return render(&request, section, FormErrors::empty(), None).await;
@@ -139,8 +139,9 @@ request.page.call.form = setting::convert_group_lists(request.form());
             Err(rejection) => return Ok(TxDecision::NoWrite(Err(to_errors(rejection)))),
         };
         let result = realm::update(tx, request.realm(), &patch, None, &request.caller)?;
+        let saved = section.build_inputs(lang, tx, &load_realm(tx, &request)?)?;
         Ok(result.map(|result| match result {
-            Ok(_) => Ok(changes),
+            Ok(_) => Ok(with_saved_values(changes, &saved)),
             Err(error) => Err(to_errors(to_setting_error(section, &changes, &error))),
         }))
     });
@@ -148,7 +149,7 @@ request.page.call.form = setting::convert_group_lists(request.form());
         Ok(changes) if changes.is_empty() => Ok(page::see_other(MenuSection::Settings.href())),
         Ok(changes) => {
             let outcome = report_saved(lang, lang.text(section.title), section.href(), &changes);
-request.redirect_with_outcome(MenuSection::Settings.href(), outcome).await
+            request.redirect_with_outcome(MenuSection::Settings.href(), outcome).await
         }
         Err(errors) => render(&request, section, errors, None).await,
     }

@@ -281,6 +281,10 @@ async fn session_limits_are_entered_with_units() {
         let realm = load_realm(&fixture);
         assert_eq!((realm.session_idle_seconds, realm.session_absolute_seconds), (7_200, 604_800));
     }
+    let fields = [("session_idle_seconds", "3 hours"), ("session_absolute_seconds", "7d")];
+    let (to, page) = follow_redirect(&browser, &browser.open_and_submit("/settings/sessions", &fields).await).await;
+    follow_redirect(&browser, &browser.submit_form_to(&to, &page, "/settings/sessions", &[]).await).await;
+    assert_eq!(load_realm(&fixture).session_idle_seconds, 7_200, "the change is undone");
 }
 
 #[tokio::test]

@@ -19,7 +19,7 @@ use woad_ui::menu::MenuSection;
 use woad_ui::page;
 use woad_ui::time_format::format_date;
 
-use super::changes::{collect_changes, redisplay, report_saved};
+use super::changes::{collect_changes, redisplay, report_saved, with_saved_values};
 use super::voms_form::{LIFETIME, apply_changes, build_inputs};
 
 #[derive(Template)]
@@ -185,7 +185,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         let decision = voms::update(tx, request.realm(), &name, edit, None, &request.caller)?;
         // The lifetime is the only field that can be invalid.
         let to_errors = |_| FormErrors::single(LIFETIME, lang.text("voms-invalid-lifetime"));
-        Ok(decision.map(|result| Some(result.map(|_| changes).map_err(to_errors))))
+        let to_changes = |saved: StoredRecord<Vos>| with_saved_values(changes, &build_inputs(lang, &saved.row));
+        Ok(decision.map(|result| Some(result.map(to_changes).map_err(to_errors))))
     });
     match result.await?.ok_or_else(not_found)? {
         Ok(changes) if changes.is_empty() => Ok(page::see_other(&href(&name))),

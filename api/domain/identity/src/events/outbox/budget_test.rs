@@ -35,7 +35,7 @@ fn enqueue(
 /// Stores copies of a message, numbered by `numbers`, without their content.
 fn store_copies(fixture: &TestRealm, original: &MessageKey, numbers: std::ops::Range<usize>) {
     let row = fixture.store.with_view(|view| view.get::<Outbox>(original)).unwrap().unwrap().row;
-    for chunk in numbers.collect::<Vec<_>>().chunks(250) {
+    for chunk in numbers.collect::<Vec<_>>().chunks(150) {
         let copied = fixture.store.run(|tx| {
             for number in chunk {
                 tx.put::<Outbox>((original.0.clone(), MessageId((*number as u128).to_be_bytes())), row.clone())?
