@@ -13,9 +13,9 @@ use super::kind::EmailKind;
 use super::localise::LocalisedEmail;
 use super::phrases::Phrase;
 
-/// The maximum size of both formats together. Longer emails are sent as plain text only, because jobs queue up to 50
+/// The maximum size of both formats together. Longer emails are sent as plain text only, because jobs queue up to 70
 /// emails in one transaction of at most 1 MiB.
-const MAX_COMBINED_BYTES: usize = 16 * 1024;
+const MAX_COMBINED_BYTES: usize = 12 * 1024;
 /// The template variables whose values are URLs that Woad generated.
 const LINK_VARIABLES: [&str; 3] = ["link", "sign_in", "password_link"];
 const DEFAULT_ACCENT: Colour = Colour::from_hex(0x1f_4e_86);

@@ -3,16 +3,16 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
+use raft_store_core::AbortError;
 use woad_http::Services;
+use woad_http::page::PageCall;
 use woad_identity::access::Permission;
+use woad_identity::lifecycle::aup;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::page;
-use woad_http::page::PageCall;
-use woad_identity::lifecycle::aup;
-use raft_store_core::AbortError;
 
 use super::edit::load_realm;
 use super::section::SettingsSection;
@@ -23,7 +23,7 @@ const CARDS: [(&str, &[(&str, &str)]); 4] = [
     ("settings-card-organisation", &[("name", "institute"), ("help", "info"), ("rules", "book")]),
     ("settings-signing-in", &[("second-factor", "shield"), ("passwords", "key"), ("sessions", "clock")]),
     ("menu-users", &[("joining", "inbox"), ("fields", "log"), ("own-profile", "user"), ("leaving", "cal")]),
-    ("settings-card-email", &[("mail-language", "orbit"), ("mails", "mail"), ("sent-emails", "send")]),
+    ("settings-card-email", &[("mail-language", "settings"), ("mails", "mail"), ("sent-emails", "send")]),
 ];
 
 #[derive(Template)]
@@ -55,7 +55,11 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         let aup = aup::get(view, &realm.key)?;
         let summarise = |&(name, icon): &(&str, &'static str)| {
             let (title, text, permission) = match (SettingsSection::find(name), name) {
-                (Some(section), _) => (section.title, summary::describe_section(lang, name, &realm)?, section.required_permission(&realm)?),
+                (Some(section), _) => (
+                    section.title,
+                    summary::describe_section(lang, name, &realm)?,
+                    section.required_permission(&realm)?,
+                ),
                 (None, "rules") => ("settings-aup", summary::describe_aup(lang, aup.as_ref()), Permission::Administer),
                 (None, "mails") => ("settings-emails", lang.text("settings-emails-texts"), Permission::Administer),
                 (None, _) => ("sent-emails-title", lang.text("sent-emails-summary"), Permission::ReadUsers),
