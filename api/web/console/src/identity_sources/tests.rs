@@ -1,10 +1,12 @@
 //! Tests of the identity source pages that need no external server.
 
+use woad_identity::users::group::{self, NewGroup};
+use woad_identity::{Caller, GroupId};
 use woad_identity_sources::source_setting::{PRESETS, SETTINGS, SettingType};
 use woad_ui::i18n::Lang;
 
 use super::fields;
-use crate::testing::{ConsoleFixture, PageExt};
+use crate::testing::{ConsoleFixture, PageExt, vo};
 
 const NEW_PATH: &str = "/identity-managers/new";
 
@@ -105,6 +107,8 @@ async fn missing_scim_key_is_flagged_on_dashboard_and_new_key_is_shown_once() {
 #[tokio::test]
 async fn group_picker_shows_the_form_again_without_saving() {
     let fixture = ConsoleFixture::new();
+    let staff = NewGroup { id: GroupId([0x57; 16]), name: "staff".into(), ..NewGroup::default() };
+    fixture.run_operation(|tx| group::create(tx, &vo(), &staff, &Caller::system()));
     let ada = fixture.browser("ada");
     let fields = [("id", "hr"), ("enabled", "true"), ("scim", "true"), ("kept", "add:group_parent:staff")];
     let picked = ada.open_and_submit(&format!("{NEW_PATH}?preset=scim"), &fields).await;

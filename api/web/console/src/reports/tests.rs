@@ -64,8 +64,8 @@ async fn policies_can_be_dry_run_before_saving() {
 async fn webhook_key_is_shown_once() {
     let fixture = ConsoleFixture::new();
     let ada = fixture.browser("ada");
-    let fields = [("act", "new"), ("name", "crm"), ("kind", "webhook"), ("url", "https://crm.example/hook")];
-    assert!(ada.open_and_submit("/access/receivers", &fields).await.contains_text("whsec_"));
+    let fields = [("name", "crm"), ("all-events", "true"), ("url", "https://crm.example/hook")];
+    assert!(ada.open_and_submit("/webhooks/new", &fields).await.contains_text("whsec_"));
     assert!(!ada.get("/access/receivers?name=crm").await.contains_text("whsec_"));
 }
 
