@@ -157,7 +157,7 @@ async fn link_sets_password_once_and_opening_it_does_not_consume_it() {
         assert_eq!(response.status, 410);
         assert!(response.contains_text("This link works no more"));
     }
-    assert_eq!(browser.sign_in("/login", "alice", NEW_PASSWORD).await.status, 303);
+    assert_eq!(fixture.browser().sign_in("/login", "alice", NEW_PASSWORD).await.status, 303);
 }
 
 #[tokio::test]
