@@ -7,7 +7,7 @@ use woad_http::page::PageCall;
 /// parameter. One-time parameters and the list position are dropped.
 #[must_use]
 pub fn with_parameters(call: &PageCall, changed: &[(&str, &str)]) -> String {
-    const TRANSIENT_PARAMETERS: [&str; 5] = ["told", "kept", "from", "after", "lang"];
+    const TRANSIENT_PARAMETERS: [&str; 6] = ["told", "done", "kept", "from", "after", "lang"];
     let preserved = call.query.parameters().iter().map(|(name, value)| (name.as_str(), value.as_str()));
     let preserved = preserved
         .filter(|(name, _)| !TRANSIENT_PARAMETERS.contains(name) && !changed.iter().any(|(known, _)| known == name));
