@@ -15,24 +15,29 @@ pub(super) struct CommandSnippet {
     /// The prefix of its element IDs.
     pub(super) id: String,
     pub(super) title: String,
+    /// Whether the user first has to register a client.
+    pub(super) needs_client: bool,
     /// The label and text of each tab.
     pub(super) tabs: Vec<(String, String)>,
 }
 
-/// Returns the commands for `oidc-agent`, if the realm lets it register itself.
+/// Returns the commands for `oidc-agent`, if the agent or the user may register a client.
 pub(super) fn token_snippet(request: &AuthenticatedRequest) -> Result<Option<CommandSnippet>, AbortError> {
     let (lang, realm) = (request.lang(), &request.page.call.realm);
-    if realm.row.client_registration_policy()? != ClientRegistrationPolicy::Anyone {
-        return Ok(None);
-    }
+    let needs_client = match realm.row.client_registration_policy()? {
+        ClientRegistrationPolicy::Disabled => return Ok(None),
+        ClientRegistrationPolicy::Users => true,
+        ClientRegistrationPolicy::Anyone => false,
+    };
+    let client = if needs_client { " \\\n  --pub --client-id=CLIENT_ID" } else { "" };
     let (account, issuer) = (&realm.key, &realm.row.issuer);
     let setup = format!(
-        "oidc-gen {account} --flow=device \\\n  --issuer={issuer} \\\n  --scope='openid profile offline_access'\n\
+        "oidc-gen {account} --flow=device{client} \\\n  --issuer={issuer} \\\n  --scope='openid profile offline_access'\n\
          oidc-token {account}"
     );
     let refresh = format!("export BEARER_TOKEN=$(oidc-token {account})");
     let tabs = vec![(lang.text("home-token-first"), setup), (lang.text("home-token-later"), refresh)];
-    Ok(Some(CommandSnippet { id: "token".to_owned(), title: lang.text("home-token"), tabs }))
+    Ok(Some(CommandSnippet { id: "token".to_owned(), title: lang.text("home-token"), needs_client, tabs }))
 }
 
 /// Returns the commands for each VO that has a signer and that the user is a member of.
@@ -56,7 +61,12 @@ pub(super) fn proxy_snippets(
             let label = fqan.to_string().rsplit(['/', '=']).next().unwrap_or_default().to_owned();
             tabs.push((label, format!("{command}:{fqan}")));
         }
-        snippets.push(CommandSnippet { id: format!("proxy-{name}"), title: lang.with("home-proxy", "vo", name), tabs });
+        snippets.push(CommandSnippet {
+            id: format!("proxy-{name}"),
+            title: lang.with("home-proxy", "vo", name),
+            needs_client: false,
+            tabs,
+        });
     }
     Ok(snippets)
 }

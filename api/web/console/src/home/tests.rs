@@ -52,7 +52,8 @@ async fn only_commands_that_work_are_shown() {
     fixture.run_operation(|tx| create(tx, &vo(), &new, &caller));
     fixture.run_operation(|tx| add_member(tx, &vo(), MIRA, new.id, None, Provenance::Administrator, &caller));
     fixture.put_vo("cms", false);
-    assert!(!mira.get("/home").await.contains_text("Command-line access"), "no signer, and no open registration");
+    let page = mira.get("/home").await;
+    assert!(page.contains_text("--client-id=") && !page.contains_text("voms-proxy-init"));
 
     fixture.put_vo("cms", true);
     let settings = SettingsPatch { client_registration: Some("anyone".into()), ..SettingsPatch::default() };
@@ -62,6 +63,7 @@ async fn only_commands_that_work_are_shown() {
     assert!(page.contains_text("voms-proxy-init -voms cms") && page.contains_text("A proxy needs a certificate"));
     let page = fixture.browser("ben").get("/home").await;
     assert!(page.contains_text("oidc-gen vo --flow=device") && !page.contains_text("voms-proxy-init"));
+    assert!(!page.contains_text("--client-id="));
 }
 
 #[tokio::test]
