@@ -11,7 +11,7 @@ use woad_ui::picker::PickerKind;
 
 use crate::picker;
 
-const FIELD: &str = "group";
+pub(super) const FIELD: &str = "group";
 
 /// Builds the picker with the submitted value.
 pub(super) async fn build(request: &AuthenticatedRequest, label_key: &str) -> Result<FormInput, PageError> {

@@ -426,3 +426,15 @@ async fn application_roles_are_named_on_the_page_and_before_deletion() {
         prompt.text
     );
 }
+
+#[tokio::test]
+async fn only_the_manager_role_is_granted_with_a_group() {
+    let fixture = fixture_with_atlas();
+    let ada = fixture.browser("ada");
+    let url = user_url(MIRA);
+    let prompt = press(&ada, &ada.get(&url).await, "Grant role").await;
+    let rejected = ada.submit_form_to(&url, &prompt, &url, &[("role", "reader"), ("group", "atlas")]).await;
+    assert!(rejected.contains_text("applies to the whole organisation") && !load_user(&fixture, MIRA).reader);
+    let granted = ada.submit_form_to(&url, &rejected, &url, &[("role", "manager")]).await;
+    assert!(follow_redirect(&ada, &granted).await.contains_text("Manager of atlas"));
+}

@@ -310,6 +310,7 @@ user-login-subject = Kennung
 user-login-subject-hint = Wie der Anbieter diese Person nennt.
 user-role = Rolle
 user-role-group = Gruppe, für eine Leitung
+user-role-not-for-group = Diese Rolle gilt für die ganze Organisation. Entfernen Sie die Gruppe oder wählen Sie die Rolle für eine Gruppe.
 user-role-until = Letzter Tag
 user-role-until-hint = Für eine unbefristete Rolle leer lassen.
 user-signed-on = Unterschrieben am

@@ -310,6 +310,7 @@ user-login-subject = Subject
 user-login-subject-hint = The user's identifier at the provider.
 user-role = Role
 user-role-group = Group, for a group manager
+user-role-not-for-group = This role applies to the whole organisation. Remove the group, or select the group manager role.
 user-role-until = Last day
 user-role-until-hint = Leave empty for a permanent role.
 user-signed-on = Signed on

@@ -310,6 +310,7 @@ user-login-subject = Sujet
 user-login-subject-hint = Le nom que le fournisseur donne à cette personne.
 user-role = Rôle
 user-role-group = Groupe, pour un responsable
+user-role-not-for-group = Ce rôle vaut pour toute l’organisation. Retirez le groupe ou choisissez le rôle de responsable de groupe.
 user-role-until = Dernier jour
 user-role-until-hint = Laissez vide pour un rôle permanent.
 user-signed-on = Date de signature

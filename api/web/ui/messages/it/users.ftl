@@ -307,6 +307,7 @@ user-login-subject = Soggetto
 user-login-subject-hint = Il nome che il provider dà a questa persona.
 user-role = Ruolo
 user-role-group = Gruppo, per un responsabile
+user-role-not-for-group = Questo ruolo vale per l’intera organizzazione. Rimuova il gruppo o scelga il ruolo di responsabile del gruppo.
 user-role-until = Ultimo giorno
 user-role-until-hint = Lasci vuoto per un ruolo permanente.
 user-signed-on = Data della firma

@@ -27,6 +27,9 @@ pub(super) async fn grant(request: &AuthenticatedRequest, id: UserId) -> Result<
             Ok(group) => Some(group),
             Err(errors) => return Ok(UserActionOutcome::InvalidInput(errors)),
         }
+    } else if form.has(group_input::FIELD) {
+        // The other roles apply to the whole realm, which is more than the administrator selected.
+        return Ok(invalid(group_input::FIELD, "user-role-not-for-group"));
     } else {
         None
     };
