@@ -152,8 +152,8 @@ async fn sign_in_filter_includes_rejections_with_their_reasons() {
     for text in ["</a> signed in", reason, "192.0.2.9", "unidentified user"] {
         assert!(page.contains_text(text), "{text}: {}", page.text);
     }
-    assert!(!page.contains_text("robot") && !page.contains_text("joined"));
-    assert!(ada.get("/history?kind=refused").await.contains_text("failed to authenticate"));
+    assert!(!page.contains_text(">robot<") && !page.contains_text("joined"));
+    assert!(ada.get("/history?kind=refused").await.contains_text(">robot</bdi> failed to authenticate"));
     assert_eq!(ada.get("/history?person-picked=mira").await.text.matches("was rejected").count(), 1);
     assert!(ada.get("/history?kind=session.&as=csv").await.text.contains(reason));
 

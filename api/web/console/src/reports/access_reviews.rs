@@ -111,9 +111,9 @@ fn build_controls(request: &AuthenticatedRequest, campaign: &AccessReviewView) -
     if campaign.can_control {
         let ends = vec![required_input(lang, "ends", ["panel-last-day", ""], "").into_date()];
         parts.push(PanelPart::Heading(lang.text("reviews-manage")));
-        let approve =
-            (campaign.held_item_count != 0).then(|| ActionButton::new(lang.text("reviews-approve"), "approve", &id));
-        let cancel = ActionButton::new(lang.text("reviews-cancel"), "cancel", &id);
+        let approve = (campaign.held_item_count != 0)
+            .then(|| ActionButton::new(lang.text("reviews-approve") + "…", "approve", &id));
+        let cancel = ActionButton::new(lang.text("reviews-cancel") + "…", "cancel", &id);
         parts.push(PanelPart::Buttons(approve.into_iter().chain([cancel]).collect()));
         parts
             .push(PanelPart::Form(PanelForm::post(request, "extend", ends, "reviews-extend").with_hidden("name", &id)));

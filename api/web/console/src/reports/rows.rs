@@ -59,6 +59,11 @@ pub(super) fn build_cell(
     if is_role && let Ok(role) = RoleName::parse(&cell.text) {
         return Ok(picker::role_label(request, view, &role)?.into());
     }
+    if column == "through"
+        && let Some(id) = cell.text.strip_prefix("policy ")
+    {
+        return Ok(TableCell::link(request.lang().with("report-policy", "id", id), format!("/access/rules/{id}")));
+    }
     if column == "user_name"
         && let Ok(id) = UserId::parse(&cell_text(table, row, "user_id"))
         && let Some(user) = request.authorize_read(view, Permission::ReadRealm)?.user(id)?
