@@ -28,7 +28,7 @@ fn stored_inputs(lang: Lang, aup: Option<&AcceptableUsePolicy>) -> [FormInput; 3
         FormInput {
             kind: InputKind::TextArea,
             hint: lang.text("settings-aup-text-hint"),
-max_length: 48 * 1024,
+            max_length: 48 * 1024,
             ..FormInput::from_stored(TEXT, lang.text("settings-aup-text"), text)
         },
         FormInput {

@@ -37,7 +37,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             let is_customised = templates.iter().any(|text| text.kind == *kind && text.is_custom);
             (format!("/settings/mails/{}/{}", kind.name(), lang.tag()), email_kinds::label(lang, *kind), is_customised)
         };
-let columns = EmailKind::ALL.chunks(EmailKind::ALL.len().div_ceil(2));
+        let columns = EmailKind::ALL.chunks(EmailKind::ALL.len().div_ceil(2));
         Ok(EmailTemplateListPage {
             layout: request.layout(view, MenuSection::Settings)?,
             language: summary::describe_language(lang, &load_realm(view, &request)?.row),

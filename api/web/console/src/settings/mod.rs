@@ -38,9 +38,9 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
         Route::get("/settings/mails", email_templates::show),
         Route::get("/settings/mails/{letter}/{language}", email_template::show),
         Route::post("/settings/mails/{letter}/{language}", email_template::submit),
-Route::get(sent_emails::PATH, sent_emails::show),
-Route::get("/voms", voms::show),
-Route::post("/voms", voms::submit),
+        Route::get(sent_emails::PATH, sent_emails::show),
+        Route::get("/voms", voms::show),
+        Route::post("/voms", voms::submit),
         Route::get("/settings/{sheet}", edit::show),
         Route::post("/settings/{sheet}", edit::submit),
     ]

@@ -26,7 +26,12 @@ pub(super) fn describe_section(lang: Lang, section: &str, realm: &StoredRecord<R
         "second-factor" => describe_second_factor(lang, row)?,
         "passwords" if row.passwords_for_administrators_only => lang.text("settings-passwords-administrators-now"),
         "passwords" => lang.with("settings-password-now", "length", row.password_min_length),
-"sessions" => [("settings-session-now", row.session_idle_seconds), ("settings-session-lifetime-now", row.session_absolute_seconds)].map(|(key, seconds)| lang.with(key, "duration", format_duration(lang, seconds.into()))).join(" "),
+        "sessions" => [
+            ("settings-session-now", row.session_idle_seconds),
+            ("settings-session-lifetime-now", row.session_absolute_seconds),
+        ]
+        .map(|(key, seconds)| lang.with(key, "duration", format_duration(lang, seconds.into())))
+        .join(" "),
         "fields" => match requested_field_labels(lang, row).as_slice() {
             [] => lang.text("settings-fields-none"),
             requested => lang.with("settings-fields-now", "fields", lang.format_list(requested)),
