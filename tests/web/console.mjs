@@ -178,7 +178,7 @@ async function decide() {
   await tick('Notify them by email');
   await push('Reject');
   await says('Ole Lind was rejected.');
-  await follow(/^Groups/);
+  await follow(/^Memberships/);
   await tick(/river\/water$/);
   await push('Approve');
   await says('is in the group river/water.');

@@ -1,6 +1,7 @@
 # The group tree and the group detail page.
 tree-title = Gruppen
 tree-below-title = Untergruppen von { $group }
+tree-all = Alle Gruppen
 tree-new = Neue Gruppe
 tree-search = Gruppen suchen
 tree-count =

@@ -1,7 +1,7 @@
 # Pages for approving or rejecting registration requests.
 requests-pages = Anträge
 requests-registrations = Konten
-requests-groups = Gruppen
+requests-groups = Mitgliedschaften
 requests-invitations = Einladungen
 requests-tab = { $name } ({ $count })
 requests-count =

@@ -1,6 +1,7 @@
 # The group tree and the group detail page.
 tree-title = Groups
 tree-below-title = Subgroups of { $group }
+tree-all = All groups
 tree-new = New group
 tree-search = Search groups
 tree-count =

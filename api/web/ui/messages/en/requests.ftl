@@ -1,7 +1,7 @@
 # Pages for approving or rejecting registration requests.
 requests-pages = Requests
 requests-registrations = Registrations
-requests-groups = Groups
+requests-groups = Memberships
 requests-invitations = Invitations
 requests-tab = { $name } ({ $count })
 requests-count =

@@ -1,6 +1,7 @@
 # The group tree and the group detail page.
 tree-title = Groupes
 tree-below-title = Sous-groupes : { $group }
+tree-all = Tous les groupes
 tree-new = Nouveau groupe
 tree-search = Rechercher un groupe
 tree-count =

@@ -1,7 +1,7 @@
 # Pages for approving or rejecting registration requests.
 requests-pages = Demandes
 requests-registrations = Comptes
-requests-groups = Groupes
+requests-groups = Adhésions
 requests-invitations = Invitations
 requests-tab = { $name } ({ $count })
 requests-count =

@@ -1,6 +1,7 @@
 # The group tree and the group detail page.
 tree-title = Gruppi
 tree-below-title = Sottogruppi di { $group }
+tree-all = Tutti i gruppi
 tree-new = Nuovo gruppo
 tree-search = Cerca gruppi
 tree-count =

@@ -1,7 +1,7 @@
 # Pages for approving or rejecting registration requests.
 requests-pages = Richieste
 requests-registrations = Account
-requests-groups = Gruppi
+requests-groups = Adesioni
 requests-invitations = Inviti
 requests-tab = { $name } ({ $count })
 requests-count =
