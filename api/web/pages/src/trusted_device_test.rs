@@ -182,3 +182,14 @@ async fn privileged_user_under_a_realm_rule_is_always_asked() {
     assert!(is_asked_for_factor(&browser, "alice").await);
     assert!(!browser.get(VERIFY_PATH).await.contains_text("Trust this browser"));
 }
+
+#[tokio::test]
+async fn removing_a_device_from_another_browser_signs_it_out() {
+    let fixture = Fixture::new();
+    allow_days(&fixture, 7);
+    let (desktop, app, _) = sign_in_with_app(&fixture).await;
+    let laptop = ask_for_trust(&fixture, &next_code(&fixture, &app)).await;
+    assert!(!is_asked_for_factor(&laptop, "alice").await && is_signed_in(&laptop).await);
+    assert_eq!(desktop.open_and_submit(DEVICES_PATH, &[]).await.status, 303);
+    assert!(!is_signed_in(&laptop).await && is_signed_in(&desktop).await);
+}

@@ -30,7 +30,7 @@ pub use upstream_saml_logout::{set_idp_session, terminate_for_idp};
 pub use validation::{InvalidSessionError, LiveSession, is_touch_due, touch, validate, validate_ignoring_blockers};
 
 pub(crate) use create::{create, sanitise_user_agent, set_trusted_device};
-pub(crate) use terminate::{purge, terminate_others};
+pub(crate) use terminate::{purge, terminate_on_device, terminate_others};
 #[cfg(test)]
 pub(crate) use testing::start_session;
 pub(crate) use validation::validate_by_sid;

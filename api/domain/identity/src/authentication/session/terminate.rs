@@ -132,6 +132,22 @@ pub(crate) fn terminate_others(
     backchannel_logout::mark_terminated(tx, &(realm.clone(), user), |sid| Some(sid) != kept_sid.as_deref())
 }
 
+/// Terminates the sessions that skipped the second factor on a trusted device, except `keep`.
+pub(crate) fn terminate_on_device(
+    tx: &mut Tx<'_>,
+    user_key: &(RealmId, UserId),
+    device_hash: &[u8],
+    keep: Option<&TokenHash>,
+    write_access: &WriteAccess<'_>,
+) -> Result<(), AbortError> {
+    for session in list_records(tx, &user_key.0, user_key.1)? {
+        if session.row.trusted_device == device_hash && Some(&session.key.1) != keep {
+            remove(tx, &session, "session.end", write_access).map(drop)?;
+        }
+    }
+    Ok(())
+}
+
 /// Removes at most `limit` sessions of a user who is being deleted, and returns the number removed.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, AbortError> {
     let sessions = list_records(tx, realm, user)?;

@@ -86,8 +86,8 @@ pub(crate) fn add(
     Ok(Some(Duration::from_millis(lifetime_ms)))
 }
 
-/// Removes one of a user's trusted devices by its public ID. A session that relied on it needs the second factor before
-/// it can sign in to another client.
+/// Removes one of a user's trusted devices by its public ID, and terminates the sessions that relied on it. The
+/// caller's own session continues, but needs the second factor before it can sign in to another client.
 ///
 /// # Errors
 /// Inner error: [`DeviceNotFoundError`].
@@ -104,7 +104,9 @@ pub fn remove(
     let Some(position) = devices.iter().position(|device| device.id().eq_ignore_ascii_case(id)) else {
         return fail(DeviceNotFoundError);
     };
-    let changes = json!({ "device": devices.remove(position).id() });
+    let device = devices.remove(position);
+    session::terminate_on_device(tx, &key, &device.token_hash, caller.session_hash(), &write_access)?;
+    let changes = json!({ "device": device.id() });
     put(tx, key, devices)?;
     write_access.record_event(tx, "user.remove_trusted_device", &user.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
