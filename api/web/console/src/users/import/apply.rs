@@ -116,14 +116,15 @@ fn import_user(
     let existing = request.authorize_read(tx, Permission::ReadUsers)?.user_by_name(&listed.user_name)?;
     if let Some(existing) = existing {
         check_same_user(&existing, listed, tx.now().0)?;
-        let has_joined = join_groups(request, tx, existing.id(), listed)?;
+        let has_joined = join_groups(request, tx, existing.id(), listed, false)?;
         return Ok(if has_joined { RowOutcome::Joined } else { RowOutcome::Unchanged });
     }
     let realm =
         realm::get(tx, request.realm())?.ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))?;
     let new = NewUser { id: new_id, fields: listed.fields.clone(), provenance: Provenance::Administrator };
     user::create(tx, &realm, &new, None, caller).into_result()?;
-    join_groups(request, tx, new_id, listed)?;
+    // The row's end date also applies to the default groups, which the user has just joined.
+    join_groups(request, tx, new_id, listed, listed.group_end_ms.is_some())?;
     if listed.end_time_ms.is_some() {
         user::set_end_time(tx, &realm.key, new_id, listed.end_time_ms, caller).into_result()?;
     }
@@ -144,15 +145,21 @@ fn check_same_user(existing: &StoredRecord<Users>, listed: &ListedUser, now_ms: 
     Ok(())
 }
 
-/// Adds a user to the row's groups, except those that they are already in. Returns whether there were any.
-fn join_groups(request: &AuthenticatedRequest, tx: &mut Tx<'_>, id: UserId, listed: &ListedUser) -> StepResult<bool> {
+/// Adds a user to the row's groups. Existing memberships change only with `replace`. Returns whether any were written.
+fn join_groups(
+    request: &AuthenticatedRequest,
+    tx: &mut Tx<'_>,
+    id: UserId,
+    listed: &ListedUser,
+    replace: bool,
+) -> StepResult<bool> {
     let reader = request.authorize_read(tx, Permission::ReadUsers)?;
     let mut new_groups = Vec::new();
     for name in &listed.groups {
         let Some(found) = reader.group_by_full_name(name.trim_matches('/'))? else {
             return Err(HandlerError::Response(ImportRowError::UnknownGroup(name.clone())));
         };
-        if reader.membership(id, found.id())?.is_none() {
+        if replace || reader.membership(id, found.id())?.is_none() {
             new_groups.push(found.id());
         }
     }

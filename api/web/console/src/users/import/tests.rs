@@ -165,3 +165,15 @@ async fn import_needs_the_permissions_for_each_change_and_a_csrf_token() {
     assert!(confirm(&ben, &preview).await.contains_text("1 user was imported."));
     assert!(find_user(&fixture, "zoe").is_none() && membership_expiry(&fixture, BEN).is_none());
 }
+
+#[tokio::test]
+async fn end_date_applies_to_a_default_group() {
+    let fixture = fixture_with_atlas();
+    let settings = SettingsPatch { default_groups: Some("atlas".into()), ..SettingsPatch::default() };
+    let patch = RealmPatch { settings, ..RealmPatch::default() };
+    fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
+    let ada = fixture.browser("ada");
+    confirm(&ada, &paste(&ada, "user_name,groups,group_ends\nzoe,atlas,2039-12-31").await).await;
+    let zoe = fixture.read_as_system(|reader| reader.user_by_name("zoe")).unwrap();
+    assert_eq!(membership_expiry(&fixture, zoe.key.1), Some(2_208_988_800_000));
+}
