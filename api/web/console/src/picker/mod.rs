@@ -51,8 +51,12 @@ pub(crate) async fn populate(request: &AuthenticatedRequest, inputs: &mut [FormI
             state.labels = request.read(|view| lookup::find_labels(request, view, kind, &values)).await?;
         }
         // Typed text is the last value. Unless it is an exact name, it returns to the search field.
-        let is_unresolved =
-            |value: &mut &str| submitted.has(&input.id) && !state.labels.iter().any(|label| label.value == *value);
+        // A stored value stays selected even if this user may not see its label.
+        let stored = input.original_value.as_deref().unwrap_or_default();
+        let is_known = |value: &str| {
+            state.labels.iter().any(|label| label.value == value) || split_values(stored).any(|other| other == value)
+        };
+        let is_unresolved = |value: &mut &str| submitted.has(&input.id) && !is_known(value);
         if let Some(text) = requested_search(submitted, &input.id).or_else(|| values.pop_if(is_unresolved)) {
             state.matches = Some(search::find_matches(request, kind, text).await?);
             text.clone_into(&mut state.search);
