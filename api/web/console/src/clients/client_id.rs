@@ -20,6 +20,8 @@ use super::{find_client, href};
 use crate::panel::{field_value, optional_input};
 
 const FIELD: &str = "client_id";
+/// IDs that are never derived: the default client of `woadctl login`, and the path of the form for a new client.
+const RESERVED_IDS: [&str; 2] = ["woadctl", "new"];
 const MAX_DERIVED_CHARS: usize = 48;
 /// The highest number that is appended to a derived ID.
 const MAX_SUFFIX: usize = 50;
@@ -67,7 +69,7 @@ fn derive_id(request: &AuthenticatedRequest, read: &impl Read, name: &str) -> Re
     let slug = to_slug(name);
     let numbered = (2..=MAX_SUFFIX).map(|number| format!("{slug}-{number}"));
     for id in std::iter::once(slug.clone()).chain(numbered).map_while(|text| ClientId::parse(&text).ok()) {
-        if !client::was_deleted(read, request.realm(), &id)? {
+        if !RESERVED_IDS.contains(&id.as_str()) && !client::was_deleted(read, request.realm(), &id)? {
             return Ok(Some(id));
         }
     }

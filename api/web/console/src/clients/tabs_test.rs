@@ -221,6 +221,8 @@ async fn settings_take_origins_and_survive_a_search_for_owners() {
 async fn new_client_has_settings_to_paste_and_no_weak_spot() {
     let fixture = ConsoleFixture::new();
     let ada = fixture.browser("ada");
+    edit(&ada, NEW, &[("name", "Woadctl"), ("lines-back", "cli.example/callback")]).await;
+    assert_eq!(load_client(&fixture, "woadctl-2").client_name, "Woadctl");
     let fields = [("name", "Étoile Hub"), ("lines-back", "hub.example/hub/oauth_callback")];
     let created = edit(&ada, NEW, &fields).await;
     assert!(
