@@ -43,7 +43,7 @@ impl<'a> Sanitiser<'a> {
             Event::Start(Tag::CodeBlock(_)) => self.push_markup("<pre><code>".to_owned()),
             Event::Start(Tag::Image { .. }) | Event::End(TagEnd::Image) => {}
             Event::Start(Tag::Link { link_type, dest_url, .. }) => {
-                self.open_link(&dest_url, link_type == LinkType::Email)
+                self.open_link(&dest_url, link_type == LinkType::Email);
             }
             Event::End(TagEnd::Link) => self.close_link(),
             Event::Start(Tag::Heading { level, .. }) => {

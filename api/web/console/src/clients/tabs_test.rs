@@ -90,12 +90,14 @@ async fn access_is_restricted_checked_and_opened_again() {
     let search = edit(&ada, SKY, &[("who", "selected"), ("lines-roles", "edi"), ("kept", "find:lines-roles:")]).await;
     assert!(search.contains_text("Sky viewer: editor") && !load_client(&fixture, "sky").restrict_access);
 
-    let unlabelled =
-        [("was-lines-roles", "sky/old"), ("lines-roles-picked", "sky/old"), ("kept", "find:lines-groups:")];
-    assert_eq!(post(&ada, SKY, &unlabelled).await.field_value("lines-roles-picked"), "sky/old");
-
     let lists = [("who", "selected"), ("lines-groups", "cms"), ("lines-roles", "sky/editor")];
     assert_eq!(edit(&ada, SKY, &lists).await.status, 303);
+    // A client administrator sees no labels of roles, and still keeps them selected.
+    let ben = grant_to_ben(&fixture, Role::ClientAdministrator);
+    assert_eq!(
+        edit(&ben, SKY, &[("kept", "find:lines-groups:")]).await.field_value("lines-roles-picked"),
+        "sky/editor"
+    );
     // A form from before the restriction does not lift it.
     assert_eq!(save(&ada, SKY, &stale, &[("require_second_factor", "true")]).await.status, 303);
     let row = load_client(&fixture, "sky");
