@@ -1,5 +1,7 @@
 //! A thousand generated users in a tree of groups.
 
+use std::collections::BTreeMap;
+
 use serde_json::{Map, Value, json};
 use unicode_normalization::UnicodeNormalization as _;
 use uuid::Uuid;
@@ -111,6 +113,15 @@ fn into_object(value: Value) -> Map<String, Value> {
     }
 }
 
+/// Returns a user name such as `eaberg`, with a number if that name is taken.
+fn unique_user_name(given: &str, family: &str, counts: &mut BTreeMap<String, usize>) -> String {
+    let letters = given.chars().take(1).chain(family.chars());
+    let name = letters.nfd().filter(char::is_ascii).collect::<String>().to_lowercase();
+    let count = counts.entry(name.clone()).or_default();
+    *count += 1;
+    if *count == 1 { name } else { format!("{name}{count}") }
+}
+
 impl DemoUsers {
     /// Generates the users and groups. Only the three users who sign in have passwords, because hashing a thousand
     /// would be slow.
@@ -134,6 +145,7 @@ impl DemoUsers {
                 leaves.push(name);
             }
         }
+        let mut name_counts = BTreeMap::new();
         let given_names = GIVEN_NAMES.iter().cycle();
         let family = FAMILY_NAMES.iter().cycle();
         let groups = leaves.iter().cycle().zip(INSTITUTIONS.iter().cycle());
