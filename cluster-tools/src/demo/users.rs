@@ -160,9 +160,7 @@ impl DemoUsers {
             };
             let (name, domain) = match login_user {
                 Some(demo_user) => (demo_user.name.clone(), "example.org"),
-                None => {
-                    (format!("{given_name}.{family}").to_lowercase().nfd().filter(char::is_ascii).collect(), *domain)
-                }
+                None => (unique_user_name(given_name, family, &mut name_counts), *domain),
             };
             let mut user = into_object(json!({
                 "user_name": name, "name": { "given": given_name, "family": family },
