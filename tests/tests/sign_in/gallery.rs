@@ -79,7 +79,8 @@ async fn collect_console_pages(
     let crawled_pages = crawl(Browser::new(&cluster.endpoints(), &realm.issuer), realm, administrator).await?;
     let is_page = |page: &str| {
         !DOWNLOADS.contains(&page)
-            && (!page.contains('?') || WITH_PARAMETERS.iter().any(|prefix| page.starts_with(prefix)))
+            && (!page.contains('?')
+                || WITH_PARAMETERS.iter().any(|prefix| page.starts_with(prefix) && !page.contains('&')))
     };
     let pages = crawled_pages.into_iter().filter(|(page, _)| is_page(page));
     Ok(pages
