@@ -32,7 +32,7 @@ async function signIn() {
   await type('User name', asked.user);
   await type('Password', asked.password);
   await enter();
-  ensure(new URL(page.url()).pathname === '/home', `not signed in: ${await here()}`);
+  ensure(new URL(page.url()).pathname === '/overview', `not signed in: ${await here()}`);
 
   // Skip the menu with two keys.
   await press('Tab');

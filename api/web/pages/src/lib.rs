@@ -24,9 +24,9 @@ mod path;
 mod profile_page;
 mod register;
 mod return_target;
-mod root_redirect;
 mod saml;
 mod saved_target;
+mod start_page;
 mod switch_user;
 
 #[cfg(test)]
@@ -132,7 +132,7 @@ fn with_factor_routes(routes: Routes<Services>) -> Routes<Services> {
 #[must_use]
 pub fn routes() -> Routes<Services> {
     with_factor_routes(provider_routes())
-        .with(Route::get("/", root_redirect::handle))
+        .with(Route::get("/", start_page::handle))
         .with(Route::get("/login", login::show))
         .with(Route::post("/login", login::submit))
         .with(Route::get("/login/password", login::show_choose_password))

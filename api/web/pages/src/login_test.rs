@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
-use woad_identity::UserId;
 use woad_identity::tokens::keys::{KeyCache, SigningAlg};
+use woad_identity::users::admin_role::{self, Role};
+use woad_identity::{Caller, UserId};
 
-use crate::testing::{CALLBACK, Fixture, PASSWORD, PageExt, is_login_redirect, vo};
+use crate::testing::{ALICE, CALLBACK, Fixture, PASSWORD, PageExt, is_login_redirect, vo};
 
 const REJECTION_MESSAGE: &str = "The user name or password is not right, or the account cannot be used.";
 const SESSION_COOKIE: &str = "__Host-woad";
@@ -33,6 +34,18 @@ async fn user_signs_in_and_sees_their_account() {
     assert_eq!((home.status, home.location()), (303, "/home"));
     let again = browser.get("/login").await;
     assert_eq!((again.status, again.location()), (303, "/home"));
+}
+
+#[tokio::test]
+async fn start_page_is_the_overview_for_users_who_may_open_it() {
+    let fixture = Fixture::new();
+    fixture.run_operation(|tx| admin_role::grant_permanently(tx, &vo(), Role::Auditor, ALICE, &Caller::system()));
+    let browser = fixture.browser();
+    assert_eq!(browser.get("/").await.location(), "/login");
+    assert_eq!(browser.sign_in("/login", "alice", PASSWORD).await.location(), "/overview");
+    for path in ["/", "/login"] {
+        assert_eq!(browser.get(path).await.location(), "/overview");
+    }
 }
 
 #[tokio::test]

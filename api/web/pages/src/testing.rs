@@ -191,7 +191,7 @@ impl Fixture {
     pub(crate) async fn signed_in(&self, name: &str) -> Browser<'_> {
         let browser = self.browser();
         let response = browser.sign_in("/login", name, PASSWORD).await;
-        assert_eq!((response.status, response.location()), (303, "/home"), "{}", response.text);
+        assert!(matches!((response.status, response.location()), (303, "/home" | "/overview")), "{}", response.text);
         browser
     }
 }

@@ -108,7 +108,8 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
             });
             Ok(login::redirect_after_login(&page_request, &token, &progress, return_target.as_ref(), |path| {
                 origin.url_for(path)
-            }))
+            })
+            .await)
         }
         Err(rejected) => {
             let rejection = (

@@ -94,7 +94,8 @@ pub(crate) async fn open(
                 &SignInProgress::ActionRequired(AccessBlocker::FactorMissing),
                 None,
                 str::to_owned,
-            ));
+            )
+            .await);
         }
     }
     let lang = page_request.lang;

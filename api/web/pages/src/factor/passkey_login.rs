@@ -133,7 +133,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     match outcome {
         Ok(progress) => {
             login::record_progress(&page_request, &progress);
-            Ok(login::redirect_after_login(&page_request, &token, &progress, return_target, str::to_owned))
+            Ok(login::redirect_after_login(&page_request, &token, &progress, return_target, str::to_owned).await)
         }
         Err(reason) => {
             tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", %reason, "sign-in rejected");

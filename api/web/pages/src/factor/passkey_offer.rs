@@ -51,7 +51,7 @@ pub(crate) fn find_target(
     }
     let next = match target {
         Some(target) => target.continuation().to_owned(),
-        None => ReturnTarget::create_page_continuation(read, &realm.key, "/home")?,
+        None => ReturnTarget::create_page_continuation(read, &realm.key, "/")?,
     };
     let url = format!("/login/passkey/offer?continue={next}");
     ReturnTarget::open(read, realm, &ReturnTarget::create_page_continuation(read, &realm.key, &url)?)
@@ -80,7 +80,7 @@ pub(super) async fn render(
         error,
         csrf: page_request.bind_csrf_to(&sign_in.token).await?.token,
         options: options.to_owned(),
-        skip_url: sign_in.next.as_ref().map_or_else(|| "/home".to_owned(), ReturnTarget::url),
+        skip_url: sign_in.next.as_ref().map_or_else(|| "/".to_owned(), ReturnTarget::url),
         layout: PageLayout { failed: status.is_client_error(), ..layout },
     };
     Ok(page::render_with_script(status, &template, sign_in.redirects_to_client()))

@@ -100,7 +100,8 @@ pub(super) async fn start_sign_in(
             &SignInProgress::ActionRequired(missing),
             None,
             |path| format!("{path}{query}"),
-        )),
+        )
+        .await),
         Err(StepUpError::AlreadyMultiFactor) => Ok(page::see_other(&return_target.url())),
         Err(StepUpError::UpgradeNotFinalised) => Err(page_request.fail(PageErrorKind::NotFound)),
         Err(StepUpError::ReauthenticationRequired) => {

@@ -122,5 +122,5 @@ pub(crate) async fn finish(
         }
         SignInProgress::ActionRequired(_) => pending,
     };
-    Ok(redirect_after_login(page_request, token, &progress, return_target, str::to_owned))
+    Ok(redirect_after_login(page_request, token, &progress, return_target, str::to_owned).await)
 }

@@ -9,7 +9,7 @@ use woad_identity::users::access_blocker::AccessBlocker;
 
 use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
-use crate::{page, saved_target};
+use crate::{page, saved_target, start_page};
 
 /// Returns the path of the page on which the user completes a required action.
 pub(crate) const fn required_action_path(blocker: AccessBlocker) -> &'static str {
@@ -27,7 +27,7 @@ pub(crate) const fn required_action_path(blocker: AccessBlocker) -> &'static str
 /// Redirects the browser, setting the cookies of its new session or the cookie of a pending sign-in. `to_url` turns
 /// one of our paths into a URL on the host that the user came from. The token is the session's or the pending
 /// sign-in's.
-pub(crate) fn redirect_after_login(
+pub(crate) async fn redirect_after_login(
     page_request: &PageRequest,
     token: &OpaqueToken,
     progress: &SignInProgress,
@@ -36,7 +36,10 @@ pub(crate) fn redirect_after_login(
 ) -> Response {
     match progress {
         SignInProgress::SignedIn(signed_in) => {
-            let destination = return_target.map_or_else(|| "/home".to_owned(), ReturnTarget::url);
+            let destination = match return_target {
+                Some(target) => target.url(),
+                None => start_page::find_path(page_request, &signed_in.session).await.to_owned(),
+            };
             let mut response = redirect_with_session(page_request, &to_url(&destination), token, signed_in);
             let cleared = return_target.and_then(|target| saved_target::clear_if_reached(page_request, target));
             response.headers_mut().extend(cleared.map(|cookie| (SET_COOKIE, cookie)));

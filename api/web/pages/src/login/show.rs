@@ -69,8 +69,8 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     };
     if return_target.is_none() && completed_action.is_none() && error.is_none() {
         let session = page_request.view(Freshness::Local, |view| page_request.session(view)).await?;
-        if session.is_some() {
-            return Ok(page::see_other("/home"));
+        if let Some(session) = &session {
+            return Ok(page::see_other(crate::start_page::find_path(&page_request, session).await));
         }
     }
     let notice = match completed_action.as_deref() {

@@ -133,7 +133,7 @@ async fn sign_in_user(
             return Ok(repeat(&[MFA, FORCE_LOGIN]));
         }
     }
-    Ok(redirect_after_login(page_request, &token, &progress, return_target.as_ref(), str::to_owned))
+    Ok(redirect_after_login(page_request, &token, &progress, return_target.as_ref(), str::to_owned).await)
 }
 
 /// Redirects a user whose upstream account is not linked to the page where they link it or create an account.
