@@ -56,7 +56,7 @@ export function keyboard(page) {
     push: (name) => enter(named('button')(name)),
     /** Opens a page of the administration. */
     async menu(name) {
-      const entry = (label) => page.locator('#menu').getByRole('link', { name: new RegExp(`^${label}( \\d+ pending)?$`) });
+      const entry = (label) => page.locator('#menu').getByRole('link', { name: new RegExp(`^${label}( \\d+ (pending|failing))?$`) });
       if ((await entry('Administration').count()) > 0) await enter(entry('Administration'));
       await enter(entry(name));
     },

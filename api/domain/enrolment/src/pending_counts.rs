@@ -40,7 +40,7 @@ impl PendingCounts {
             deletions: deletion_request::count_pending(view, &realm.key, caller)?,
             oldest_registration_at_ms: registrations.iter().map(|request| request.row.changed_ms).min(),
             oldest_group_request_at_ms: group_requests.iter().map(|request| request.row.created_ms).min(),
-            claims: invitation::list(view, realm, caller)?.iter().filter(|open| open.claimant.is_some()).count(),
+            claims: invitation::count_claims(view, &realm.key, caller)?,
         })
     }
 }

@@ -1,15 +1,18 @@
 //! This node's in-memory listings of users and groups ([`woad_identity::listing`]).
 
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{PoisonError, RwLock};
 use std::time::Duration;
 
 use raft_store_core::limits::DEFAULT_DEADLINE;
-use raft_store_core::{AbortError, Freshness, Read, Store, StoreError, StoreRequest, StoreResponse, View};
+use raft_store_core::{AbortError, Freshness, Read, Revision, Store, StoreError, StoreRequest, StoreResponse, View};
 use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep};
+use woad_identity::RealmId;
 use woad_identity::access::{ReadAccess, authorize_read};
-use woad_identity::listing::{ListCache, RealmLists};
+use woad_identity::listing::{ListCache, ListTotals, RealmLists};
 
 use crate::permission_check::PermissionCheck;
 
@@ -23,6 +26,8 @@ const BATCH_SIZE: usize = 1000;
 pub struct ListingCache {
     lists: Mutex<ListCache>,
     complete: AtomicBool,
+    /// The totals of the last complete listings and their revision, which can be read while the listings are locked.
+    totals: RwLock<(Option<Revision>, BTreeMap<RealmId, ListTotals>)>,
 }
 
 impl ListingCache {
@@ -30,6 +35,12 @@ impl ListingCache {
     /// snapshot is installed.
     pub fn is_complete(&self) -> bool {
         self.complete.load(Ordering::Relaxed)
+    }
+
+    /// Returns a realm's totals as of the last update, which is normally at most a second old. Returns `None` until the
+    /// listings have been built.
+    pub fn totals(&self, realm: &RealmId) -> Option<ListTotals> {
+        self.totals.read().unwrap_or_else(PoisonError::into_inner).1.get(realm).copied()
     }
 
     /// Reads from a linearizable view, if the caller passes `check`. The closure receives the realm's listings
@@ -135,6 +146,10 @@ impl ListingCache {
     fn catch_up(&self, lists: &mut ListCache, view: &View<'_>) -> Result<bool, AbortError> {
         let complete = lists.sync(view, BATCH_SIZE)?;
         self.complete.store(complete, Ordering::Relaxed);
+        let mut totals = self.totals.write().unwrap_or_else(PoisonError::into_inner);
+        if complete && totals.0 != Some(view.revision()) {
+            *totals = (Some(view.revision()), lists.totals());
+        }
         Ok(complete)
     }
 }

@@ -6,7 +6,7 @@ use woad_identity::tokens::keys::{KeyCache, SigningAlg};
 use woad_identity::users::admin_role::{self, Role};
 use woad_identity::{Caller, UserId};
 
-use crate::testing::{ALICE, CALLBACK, Fixture, PASSWORD, PageExt, is_login_redirect, vo};
+use crate::testing::{CALLBACK, Fixture, PASSWORD, PageExt, is_login_redirect, vo};
 
 const REJECTION_MESSAGE: &str = "The user name or password is not right, or the account cannot be used.";
 const SESSION_COOKIE: &str = "__Host-woad";

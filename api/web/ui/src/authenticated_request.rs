@@ -2,7 +2,6 @@
 
 use axum::response::Response;
 use raft_store_core::{AbortError, Freshness, Read, Tx, TxDecision, View};
-use woad_enrolment::PendingCounts;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, PermissionCheck, Services, UnavailableError};
 use woad_identity::access::{self, Permission, ReadAccess};
@@ -17,7 +16,7 @@ use crate::i18n::Lang;
 use crate::layout::PageLayout;
 use crate::menu::{Menu, MenuSection};
 use crate::page_request::PageRequest;
-use crate::{language_switcher, login_redirect, page, picker, preserved_form, urls};
+use crate::{language_switcher, login_redirect, menu_counts, page, picker, preserved_form, urls};
 
 /// The query parameter that carries an [`FlashMessage`].
 const OUTCOME_PARAM: &str = "told";
@@ -196,10 +195,7 @@ impl AuthenticatedRequest {
     /// When the session is no longer valid, or storage fails.
     pub fn layout(&self, read: &View<'_>, current: MenuSection) -> Result<PageLayout, AbortError> {
         let mut menu = Menu::for_session(read, self.realm(), self.lang(), &self.session, &self.caller, Some(current))?;
-        if let Some(entry) = menu.entry_mut(MenuSection::Requests) {
-            let counts = PendingCounts::count(read, &self.page.call.realm, &self.caller)?;
-            entry.pending = counts.registrations + counts.group_requests + counts.claims + counts.deletions;
-        }
+        menu_counts::add_counts(&mut menu, read, &self.page, &self.caller)?;
         let outcome = match self.page.call.query.get(OUTCOME_PARAM) {
             Some(text) => FlashMessage::decode(read, self.realm(), self.user_id(), text)?,
             None => None,

@@ -35,6 +35,7 @@ pub mod locale;
 pub mod login_redirect;
 pub mod markdown;
 pub mod menu;
+mod menu_counts;
 pub mod message;
 pub mod page;
 pub mod page_request;

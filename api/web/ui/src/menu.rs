@@ -140,6 +140,15 @@ impl MenuSection {
     }
 }
 
+/// A number beside an entry of the navigation.
+#[derive(Clone, Debug)]
+pub struct MenuCount {
+    /// The formatted number.
+    pub number: String,
+    /// If the counted items need attention, their tone and the key of the message that names their state.
+    pub alert: Option<(&'static str, &'static str)>,
+}
+
 /// An entry in the navigation.
 #[derive(Clone, Debug)]
 pub struct MenuEntry {
@@ -151,8 +160,8 @@ pub struct MenuEntry {
     pub is_current: bool,
     /// The name of the entry's icon.
     pub icon: &'static str,
-    /// The number of items that await the user's decision.
-    pub pending: usize,
+    /// The number beside the text.
+    pub count: Option<MenuCount>,
 }
 
 /// Related entries of the navigation.
@@ -207,7 +216,7 @@ impl Menu {
         };
         let to_entry = |section: MenuSection| {
             let (href, key, icon) = section.link();
-            MenuEntry { href, text: lang.text(key), is_current: current == Some(section), icon, pending: 0 }
+            MenuEntry { href, text: lang.text(key), is_current: current == Some(section), icon, count: None }
         };
         let first_admin_section = admin_sections().find(is_visible);
         let is_admin_page = first_admin_section.is_some()

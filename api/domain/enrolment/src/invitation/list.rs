@@ -138,3 +138,18 @@ pub fn list(
     });
     Ok(views)
 }
+
+/// Counts the invitations in [`list`] for which a member awaits approval. Every console page needs this number, so the
+/// invitations are not resolved.
+pub(crate) fn count_claims(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Result<usize, AbortError> {
+    let mut count = 0;
+    for stored in invitation::list(view, realm)? {
+        if let Some(member) = stored.row.claimant()?
+            && stored.row.parent_link.is_empty()
+            && user::get(view, realm, member)?.is_some()
+        {
+            count += usize::from(access::can_admit(view, realm, &stored.row.groups()?, caller)?);
+        }
+    }
+    Ok(count)
+}

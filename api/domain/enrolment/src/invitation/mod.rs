@@ -22,6 +22,7 @@ mod tests;
 pub use accept::{AcceptOutcome, accept, has_email};
 pub use create::{InviteError, MAX_GROUPS, NewInvitation, create};
 pub use decide::{approve_claim, reject_claim};
+pub(crate) use list::count_claims;
 pub use list::{ResolvedInvitation, can_invite_to_any_group, find_by_token, list, list_invitable_groups};
 pub use notifications::LINK_LIFETIME;
 pub use register::{InviteeRegistrationError, InviteeRegistrationOutcome, RegistrationIds, register};

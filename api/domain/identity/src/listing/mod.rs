@@ -37,7 +37,7 @@ pub use search::{SearchOrder, SearchResults, UserSearch};
 pub use slots::RowSelection;
 pub use sort_index::KeyInclusion;
 pub use sorted_view::SortedView;
-pub use sync::ListCache;
+pub use sync::{ListCache, ListTotals};
 
 /// The UUID of a user or group, or a digest of a client's ID, as bytes.
 pub type ResourceId = [u8; 16];

@@ -172,6 +172,17 @@ impl<T: ListedTable> TableSync<T> {
     }
 }
 
+/// The lengths of one realm's lists.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ListTotals {
+    /// The number of users.
+    pub users: usize,
+    /// The number of groups.
+    pub groups: usize,
+    /// The number of clients.
+    pub clients: usize,
+}
+
 /// The in-memory lists of all realms.
 #[derive(Default)]
 pub struct ListCache {
@@ -196,6 +207,17 @@ impl ListCache {
         let clients = self.clients.load_step(view, count)?;
         let factors = self.factors.load_step(view, count)?;
         Ok(self.groups.load_step(view, count)? && users && clients && factors)
+    }
+
+    /// Returns the totals of each realm that has users.
+    #[must_use]
+    pub fn totals(&self) -> BTreeMap<RealmId, ListTotals> {
+        let count = |(realm, users): (&RealmId, &ResourceList)| {
+            let groups = self.groups.realms.get(realm).map_or(0, ResourceList::len);
+            let clients = self.clients.realms.get(realm).map_or(0, ResourceList::len);
+            (realm.clone(), ListTotals { users: users.len(), groups, clients })
+        };
+        self.users.realms.iter().map(count).collect()
     }
 
     /// Returns the lists of one realm.

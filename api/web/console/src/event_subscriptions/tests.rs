@@ -117,6 +117,7 @@ async fn failed_delivery_is_explained_and_can_be_retried_and_resent() {
     let page = ada.get("/webhooks/crm?delivery=1").await;
     for text in [
         "failing since",
+        "<span class=\"count bad\">1<",
         "2 events are waiting",
         "503: <down>",
         "Retrying",

@@ -54,3 +54,4 @@ menu-heading-access = Zugriff
 menu-heading-operations = Betrieb
 menu-pending = offen
 outcome-dismiss = Schließen
+menu-failing = gestört

@@ -54,3 +54,4 @@ menu-heading-access = Access
 menu-heading-operations = Operations
 menu-pending = pending
 outcome-dismiss = Dismiss
+menu-failing = failing

@@ -54,3 +54,4 @@ menu-heading-access = Accès
 menu-heading-operations = Exploitation
 menu-pending = en attente
 outcome-dismiss = Fermer
+menu-failing = en échec

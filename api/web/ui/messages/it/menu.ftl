@@ -54,3 +54,4 @@ menu-heading-access = Accesso
 menu-heading-operations = Gestione
 menu-pending = in attesa
 outcome-dismiss = Chiudi
+menu-failing = in errore
