@@ -39,7 +39,9 @@ async fn user_signs_in_and_sees_their_account() {
 #[tokio::test]
 async fn start_page_is_the_overview_for_users_who_may_open_it() {
     let fixture = Fixture::new();
-    fixture.run_operation(|tx| admin_role::grant_permanently(tx, &vo(), Role::Auditor, ALICE, &Caller::system()));
+    fixture.run_operation(|tx| {
+        admin_role::grant_permanently(tx, &vo(), Role::Auditor, UserId([1; 16]), &Caller::system())
+    });
     let browser = fixture.browser();
     assert_eq!(browser.get("/").await.location(), "/login");
     assert_eq!(browser.sign_in("/login", "alice", PASSWORD).await.location(), "/overview");
