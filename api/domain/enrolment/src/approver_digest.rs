@@ -22,7 +22,7 @@ use woad_identity::{RealmId, unchecked};
 use crate::email::{EmailKind, EmailRecipient, EmailRequest, absolute_url, is_email_enabled, send};
 use crate::group_request::{display_name, list_approvers, list_responsible_users};
 use crate::list_offered_groups;
-use crate::recipients::approver_recipients;
+use crate::recipients::{approver_recipients, list_administrators};
 
 /// The minimum interval between two digests to the same address.
 pub const MIN_INTERVAL: Duration = Duration::from_secs(3600);
@@ -77,7 +77,7 @@ pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<App
             }
         };
     for request in registration::list(view, &realm.key, RequestStatus::Confirmed)? {
-        for recipient in approver_recipients(realm, &list_registration_approvers(view, realm, &request.row)?) {
+        for recipient in approver_recipients(view, realm, &list_registration_approvers(view, realm, &request.row)?)? {
             add(
                 recipient,
                 (request.row.changed_ms, request.revision),
@@ -96,7 +96,7 @@ pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<App
         let (Some(user), Some(group)) = (user, group) else { continue };
         let approvers = list_approvers(view, &realm.key, &request.row)?;
         // No approvers means that there is nothing left to decide.
-        for recipient in if approvers.is_empty() { Vec::new() } else { approver_recipients(realm, &approvers) } {
+        for recipient in if approvers.is_empty() { Vec::new() } else { approver_recipients(view, realm, &approvers)? } {
             add(
                 recipient,
                 (request.row.created_ms, request.revision),
@@ -133,7 +133,7 @@ fn list_registration_approvers(
     {
         return list_responsible_users(view, &realm.key, *group);
     }
-    user::active_administrators(view, &realm.key)
+    list_administrators(view, &realm.key)
 }
 
 /// Queues a due digest, unless another node has already done so. Returns `false` if the outbox is full and the digest
@@ -183,8 +183,10 @@ mod tests {
     use woad_identity::events::outbox::{self, MessageKind, MessageState, OutboxMessage};
     use woad_identity::lifecycle::registration::RegistrationRequests;
     use woad_identity::realms::realm::{RealmPatch, SettingsPatch};
-    use woad_identity::users::user::{Authority, grant_authority};
-    use woad_identity::{Caller, RequestId, UserId};
+    use woad_identity::users::admin_role::{self, Role, RoleHolder};
+    use woad_identity::users::group::{self, MembershipPeriod, NewGroup};
+    use woad_identity::users::user::{Authority, Provenance, grant_authority};
+    use woad_identity::{Caller, GroupId, RequestId, UserId};
     use woad_test_realm::{TestRealm, vo};
 
     use super::*;
@@ -272,9 +274,46 @@ mod tests {
         assert_eq!(run_job(&fixture), 0, "there are no new requests");
     }
 
+    /// Makes `cem` an administrator for a day, `dan` one through a group, and `eva` one through that group after a day.
+    fn add_other_administrators(fixture: &TestRealm) {
+        let (staff, system) = (GroupId([1; 16]), Caller::system());
+        let [cem, dan, eva] = [(3, "cem"), (4, "dan"), (5, "eva")].map(|(number, name)| {
+            fixture.insert_user(UserId([number; 16]), name, name, None);
+            UserId([number; 16])
+        });
+        let tomorrow = fixture.memory_store.with_view(|view| Ok(view.now().0 + raft_store_core::DAY_MS)).unwrap();
+        let new = NewGroup { id: staff, name: "staff".into(), ..NewGroup::default() };
+        fixture.run_operation(|tx| group::create(tx, &vo(), &new, &system));
+        let later = MembershipPeriod { starts_ms: tomorrow, expires_ms: 0 };
+        for (id, period) in [(ADA, None), (dan, None), (eva, Some(later))] {
+            fixture.run_operation(|tx| {
+                group::add_member(tx, &vo(), id, staff, period, Provenance::Administrator, &system)
+            });
+        }
+        for (holder, expiry) in [(RoleHolder::User(cem), Some(tomorrow)), (RoleHolder::Group(staff), None)] {
+            fixture.run_operation(|tx| admin_role::grant(tx, &vo(), Role::Administrator, holder, expiry, &system));
+        }
+    }
+
+    #[test]
+    fn administrators_are_notified_while_they_have_the_role_in_any_way() {
+        let fixture = new_fixture();
+        add_other_administrators(&fixture);
+        add_confirmed_registration(&fixture, 9);
+        for expected in [["ada", "bea", "cem", "dan"], ["ada", "bea", "dan", "eva"]] {
+            let due =
+                fixture.memory_store.with_view(|view| list_due(view, &realm::get(view, &vo())?.unwrap())).unwrap();
+            let notified: Vec<_> =
+                due.into_iter().map(|digest| (digest.recipient.email, digest.pending_requests.len())).collect();
+            assert_eq!(notified, expected.map(|name| (format!("{name}@example.org"), 1)));
+            fixture.advance_time(DAY);
+        }
+    }
+
     #[test]
     fn realm_can_send_digests_to_a_shared_mailbox() {
         let fixture = new_fixture();
+        add_other_administrators(&fixture);
         let settings = SettingsPatch { requests_mail: Some("join@example.org".into()), ..SettingsPatch::default() };
         let patch = RealmPatch { settings, ..RealmPatch::default() };
         fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));

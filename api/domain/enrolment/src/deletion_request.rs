@@ -12,7 +12,7 @@ use woad_identity::{ClassifiedError, ErrorClass, RealmId, TxResult, UserId, fail
 
 use crate::email::{self, EmailKind, EmailRecipient, EmailRequest};
 use crate::message_id::derive_randomness;
-use crate::recipients::approver_recipients;
+use crate::recipients::administrator_recipients;
 
 /// The maximum length of the reason for a rejection, in characters.
 pub const MAX_REASON: usize = 1_000;
@@ -149,7 +149,7 @@ pub fn create(
     unchecked::record_event(tx, &write_access, "deletion_request.create", &id.to_string(), Value::Null)?;
     // Requesting and cancelling in a loop must not flood the administrators' mailboxes.
     if email_rate_limit::try_acquire(tx, &realm.key, &format!("deletion request {id}"), None)? {
-        let recipients = approver_recipients(realm, &unchecked::user::active_administrators(tx, &realm.key)?);
+        let recipients = administrator_recipients(tx, realm)?;
         let link = email::absolute_url(&realm.row, "/requests/deletions");
         let values = json!({ "user": account.row.user_name, "link": link });
         notify(tx, realm, EmailKind::DeletionRequested, &values, &recipients, random)?;

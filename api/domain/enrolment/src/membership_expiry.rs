@@ -196,7 +196,7 @@ fn notify_managers(
         let Ok(id) = <[u8; 16]>::try_from(id.as_slice()) else { continue };
         members.extend(user::get(tx, &realm.key, UserId(id))?.map(|user| display_name(&user.row)));
     }
-    let managers = approver_recipients(realm, &list_responsible_users(tx, &realm.key, group)?);
+    let managers = approver_recipients(tx, realm, &list_responsible_users(tx, &realm.key, group)?)?;
     for (position, recipient) in managers.into_iter().take(MAX_MANAGERS).enumerate() {
         let email_request = EmailRequest {
             kind: EmailKind::GroupMembershipsExpiring,

@@ -257,6 +257,7 @@ pub fn late_indexes() -> Vec<IndexBackfill> {
         IndexBackfill::for_index::<client::ClientsWithHomePage>(),
         IndexBackfill::for_index::<outbox::MessagesByQueue>(),
         IndexBackfill::for_index::<outbox::EmailsByRecipient>(),
+        IndexBackfill::for_index::<admin_role::AdministratorGrants>(),
         IndexBackfill::for_index::<factor::FactorsByCredential>(),
         IndexBackfill::for_index::<app_role::AssignmentsByRole>(),
     ]
@@ -306,6 +307,7 @@ pub(crate) const USERS_BY_FULL_NAME: IndexId = IndexId(148);
 pub(crate) const GROUP_REQUESTS_BY_USER: IndexId = IndexId(155);
 pub(crate) const PENDING_GROUP_REQUESTS: IndexId = IndexId(156);
 pub(crate) const PENDING_DELETION_REQUESTS: IndexId = IndexId(320);
+pub(crate) const ADMINISTRATOR_GRANTS: IndexId = IndexId(355);
 pub(crate) const INVITATION_BY_TOKEN: IndexId = IndexId(150);
 pub(crate) const INVITATION_LINK_BY_TOKEN: IndexId = IndexId(360);
 pub(crate) const CONSENTS_BY_CLIENT: IndexId = IndexId(170);

@@ -8,11 +8,11 @@ use woad_identity::Caller;
 use woad_identity::access::{self, Permission};
 use woad_identity::lifecycle::last_use::{self, TimestampKey};
 use woad_identity::realms::realm::Realms;
-use woad_identity::unchecked::user::active_administrators;
 
 use super::{ExpiryTally, stage_email};
-use crate::email::{EmailKind, EmailRecipient};
+use crate::email::EmailKind;
 use crate::message_id::derive_randomness;
+use crate::recipients::administrator_recipients;
 
 /// The interval between emails while no decision has been made. A metric reports the state in between.
 const REMINDER_INTERVAL: Duration = Duration::from_secs(7 * DAY_SECS);
@@ -39,14 +39,7 @@ pub fn request_approval(
         return Ok(TxDecision::NoWrite(()));
     }
     last_use::record(tx, &realm.key, TimestampKey::ApprovalRequested)?;
-    let shared_mailbox = Some(&realm.row.requests_mail).filter(|address| !address.is_empty());
-    let recipients = match shared_mailbox {
-        Some(address) => vec![EmailRecipient { email: address.clone(), ..EmailRecipient::default() }],
-        None => active_administrators(tx, &realm.key)?
-            .iter()
-            .filter_map(|administrator| EmailRecipient::from_user(&administrator.row))
-            .collect(),
-    };
+    let recipients = administrator_recipients(tx, realm)?;
     let values = json!({ "people": users.awaiting_approval(), "all": users.total, "clients": clients.awaiting_approval(), "realm": realm.key.as_str() });
     for (position, recipient) in recipients.iter().enumerate() {
         let kind = EmailKind::ExpiriesPendingApproval;

@@ -1,20 +1,14 @@
 //! Determines who is asked to decide a group membership request.
 
-use std::collections::BTreeSet;
-
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
 use woad_identity::lifecycle::group_request::GroupRequest;
-use woad_identity::unchecked::{group, user};
-use woad_identity::users::admin_role::{ManagerGrantsOfGroup, RoleHolder};
-use woad_identity::users::group::MembersOfGroup;
+use woad_identity::unchecked::group;
+use woad_identity::users::admin_role::{ManagerGrantsOfGroup, Role, RoleHolder};
 use woad_identity::users::user::Users;
-use woad_identity::{GroupId, RealmId, RecordKey as _, UserId};
+use woad_identity::{GroupId, RealmId, RecordKey as _};
 
 use super::join_path::{JoinPath, find_join_path};
-
-/// The maximum number of members who are asked because their group holds the role. With more, each would leave the
-/// decision to the others.
-const MAX_APPROVERS_PER_GROUP: usize = 20;
+use crate::recipients::{list_administrators, resolve_holders};
 
 /// Returns the users who are emailed about a request: the managers of the topmost group that the user would join, or
 /// else those of the nearest ancestor that has managers, or else the realm's administrators. The list is empty if there
@@ -46,7 +40,7 @@ pub(crate) fn list_responsible_users(
             return Ok(managers);
         }
     }
-    user::active_administrators(read, realm)
+    list_administrators(read.unguarded(), realm)
 }
 
 /// Returns a group's managers who may sign in, whether their role is permanent, temporary or held through a group.
@@ -55,22 +49,10 @@ fn list_active_managers(
     realm: &RealmId,
     id: GroupId,
 ) -> Result<Vec<StoredRecord<Users>>, AbortError> {
-    let mut user_ids: BTreeSet<UserId> =
-        group::list_managers(read, realm, id)?.into_iter().map(|manager| manager.user_id()).collect();
+    let mut holders: Vec<RoleHolder> =
+        group::list_managers(read, realm, id)?.into_iter().map(|manager| RoleHolder::User(manager.user_id())).collect();
     if read.level() >= ClusterLevel::RELEASE_0_3 {
-        for assignment in read.all::<ManagerGrantsOfGroup>(&(realm.clone(), id))? {
-            match assignment.key.1 {
-                RoleHolder::User(user) => drop(user_ids.insert(user)),
-                RoleHolder::Group(holder) => {
-                    let members = read.all::<MembersOfGroup>(&(realm.clone(), holder))?.into_iter();
-                    user_ids.extend(members.take(MAX_APPROVERS_PER_GROUP).map(|member| member.user_id()));
-                }
-            }
-        }
+        holders.extend(read.all::<ManagerGrantsOfGroup>(&(realm.clone(), id))?.iter().map(|grant| grant.key.1));
     }
-    let mut active_users = Vec::new();
-    for user in user_ids {
-        active_users.extend(user::get(read, realm, user)?.filter(|user| user::is_active(&user.row, read.now())));
-    }
-    Ok(active_users)
+    resolve_holders(read.unguarded(), realm, Role::Manager(id), holders)
 }

@@ -102,7 +102,8 @@ pub fn send_reminders(
                 let name = group::full_name(tx, &realm.key, group)?;
                 let line = format!("{}: {}", requester.unwrap_or_default(), name.unwrap_or_default());
                 let approvers = list_approvers(tx, &realm.key, &request.row)?;
-                let recipients = if approvers.is_empty() { Vec::new() } else { approver_recipients(realm, &approvers) };
+                let recipients =
+                    if approvers.is_empty() { Vec::new() } else { approver_recipients(tx, realm, &approvers)? };
                 for recipient in recipients.into_iter().take(BATCH_SIZE) {
                     by_recipient
                         .entry(recipient.email.clone())

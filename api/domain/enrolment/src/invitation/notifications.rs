@@ -13,6 +13,7 @@ use woad_identity::{GroupId, InvitationId, RealmId, RecordKey as _, UserId, acce
 use super::fulfil::groups_to_join;
 use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, LinkRandomness};
 use crate::group_request::{display_name, list_responsible_users};
+use crate::recipients::list_administrators;
 
 /// The lifetime of the link: long enough to cover holidays and a mail server outage of several days.
 pub const LINK_LIFETIME: Duration = Duration::from_secs(7 * DAY_SECS);
@@ -74,7 +75,7 @@ fn find_approver(
     for group in groups.unwrap_or_default() {
         candidates.extend(list_responsible_users(view, realm, group.id())?);
     }
-    candidates.extend(user::active_administrators(view, realm)?);
+    candidates.extend(list_administrators(view, realm)?);
     for candidate in candidates {
         if let Some(recipient) = EmailRecipient::from_user(&candidate.row)
             && access::can_invite(view, realm, candidate.id(), invitation, Some(claimant))?

@@ -29,4 +29,7 @@ pub use grant_and_revoke::{
 pub(crate) use grant_and_revoke::{has_permanently, purge, purge_group};
 pub use kind::{ParseRoleError, Role, RoleHolder};
 pub use permanent::{grant_permanently, revoke_if_held};
-pub use record::{ManagerGrantsByGroup, ManagerGrantsOfGroup, RoleGrant, RoleGrants, RolesOfAllGroups, RolesOfHolder};
+pub use record::{
+    AdministratorGrants, ManagerGrantsByGroup, ManagerGrantsOfGroup, RoleGrant, RoleGrants, RolesOfAllGroups,
+    RolesOfHolder,
+};

@@ -24,7 +24,7 @@ pub struct RoleGrants;
 impl Table for RoleGrants {
     type Key = (RealmId, RoleHolder, Role);
     type Row = RoleGrant;
-    type Indexes = (ManagerGrantsByGroup,);
+    type Indexes = (ManagerGrantsByGroup, AdministratorGrants);
     type Sets = (RolesOfHolder, RolesOfAllGroups, ManagerGrantsOfGroup);
     const ID: TableId = tables::GRANTED_ROLES;
     const NAME: &'static str = "given roles";
@@ -47,6 +47,22 @@ impl Index for ManagerGrantsByGroup {
     const UNIQUE: bool = false;
     fn keys((realm, _, role): &(RealmId, RoleHolder, Role), _: &RoleGrant) -> Vec<(RealmId, GroupId)> {
         role.group().map(|group| (realm.clone(), group)).into_iter().collect()
+    }
+}
+
+/// The index of the administrator role's grants by realm.
+#[derive(Clone, Copy, Debug)]
+pub struct AdministratorGrants;
+
+impl Index for AdministratorGrants {
+    type Table = RoleGrants;
+    type Key = RealmId;
+    const ID: IndexId = tables::ADMINISTRATOR_GRANTS;
+    const NAME: &'static str = "administrator grants";
+    const UNIQUE: bool = false;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
+    fn keys((realm, _, role): &(RealmId, RoleHolder, Role), _: &RoleGrant) -> Vec<RealmId> {
+        if *role == Role::Administrator { vec![realm.clone()] } else { Vec::new() }
     }
 }
 
