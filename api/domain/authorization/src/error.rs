@@ -110,6 +110,9 @@ pub enum AuthorizationError {
     /// Another organisation has this domain or identity source.
     #[error("another organisation has {0}")]
     TakenByOtherOrganisation(String),
+    /// The group is already an organisation.
+    #[error("this group is already an organisation")]
+    OrganisationExists,
     /// The cluster's upgrade is not finalised, and nodes of the previous release do not support the feature.
     #[error("this is available once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
     UpgradeNotFinalised,
@@ -128,6 +131,10 @@ impl AuthorizationError {
 }
 
 impl ClassifiedError for AuthorizationError {
+    fn field(&self) -> Option<&'static str> {
+        if let Self::InvalidField(name, _) = self { Some(*name) } else { None }
+    }
+
     fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
             Self::InvalidRoleName(invalid) => invalid.kind(),
@@ -158,6 +165,7 @@ impl ClassifiedError for AuthorizationError {
             Self::ReviewNotHeld => (ErrorClass::Conflict, "review-not-held"),
             Self::ExtendsOwnRole => (ErrorClass::Conflict, "own-role"),
             Self::ConfirmsOwnAccess => (ErrorClass::Conflict, "own-access"),
+            Self::OrganisationExists => (ErrorClass::AlreadyExists, "organisation-exists"),
             Self::TakenByOtherOrganisation(..) => (ErrorClass::AlreadyExists, "exists"),
             Self::UpgradeNotFinalised => (ErrorClass::Conflict, "upgrade-not-finalised"),
         }

@@ -39,6 +39,21 @@ pub struct SetOrganisationRequest {
     pub logo: Option<String>,
 }
 
+/// Turns a group into an organisation, unless it already is one.
+pub fn create(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    group: &str,
+    fields: &SetOrganisationRequest,
+    caller: &Caller,
+) -> AuthorizationResult<()> {
+    find::authorize(tx, realm, caller, Permission::Administer)?;
+    if organisation::get(tx, realm, find::group(tx, realm, group)?)?.is_some() {
+        return AuthorizationError::OrganisationExists.into_result();
+    }
+    set(tx, realm, group, fields, caller)
+}
+
 /// Turns a group into an organisation, or replaces the organisation's settings.
 pub fn set(
     tx: &mut Tx<'_>,

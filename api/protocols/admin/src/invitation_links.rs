@@ -43,7 +43,7 @@ pub(crate) struct InvitationLinkView {
 }
 
 impl From<ResolvedLink> for InvitationLinkView {
-    fn from(ResolvedLink { link, groups, inviter, status }: ResolvedLink) -> Self {
+    fn from(ResolvedLink { link, groups, inviter, status, .. }: ResolvedLink) -> Self {
         Self {
             id: link.id().to_string(),
             name: link.row.name,

@@ -85,11 +85,10 @@ async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
                 organisation.domains.join(", ").into(),
             ]
         };
-        let mut parts = build_table(
-            lang,
-            &["word-group", "column-name", "organisations-domains"],
-            organisations.iter().map(build_row),
-        );
+        let (rows, page_links) = panel::paginate(request, &[], &organisations);
+        let mut parts =
+            build_table(lang, &["word-group", "column-name", "organisations-domains"], rows.iter().map(build_row));
+        parts.extend((!page_links.is_empty()).then_some(PanelPart::Links(page_links)));
         if can_manage {
             let form_inputs = [required_input(lang, "name", ["tree-group", ""], "").into_picker(PickerKind::Group)]
                 .into_iter()
@@ -168,38 +167,72 @@ async fn delete(request: &AuthenticatedRequest, id: &str) -> Result<Response, Pa
     .await
 }
 
+/// Creates or updates the organisation of a group. The inner error rejects the form.
+async fn save(request: &AuthenticatedRequest, group: &str, is_new: bool) -> Result<Result<(), FormErrors>, PageError> {
+    let lang = request.lang();
+    let domains = field_value(request, "lines-domains").split([',', ';']).flat_map(str::split_whitespace);
+    let fields = SetOrganisationRequest {
+        name: field_value(request, "called").to_owned(),
+        domains: domains.map(str::to_owned).collect(),
+        identity_source: optional_value(request, "manager"),
+        logo: None,
+    };
+    let operation = if is_new { organisation::create } else { organisation::set };
+    let result = panel::transact(request, |tx| operation(tx, request.realm(), group, &fields, &request.caller)).await?;
+    Ok(result.map_err(|error| {
+        let field = match (error.code, error.field) {
+            ("organisation-exists", _) => return FormErrors::single("name", lang.text("organisations-exists")),
+            ("no-such-group", _) if is_new => "name",
+            ("no-such-identity-manager", _) => "manager",
+            (_, Some("name")) => "called",
+            _ => "lines-domains",
+        };
+        FormErrors::single(field, panel::error_message(lang, &error))
+    }))
+}
+
 async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let lang = request.lang();
     let group = field_value(&request, "name");
     let page_id = if field_value(&request, ACTION_FIELD) == "new" { "" } else { group };
     match panel::submitted_action(&request) {
-        "new" | "set" => {
-            let name = field_value(&request, "called").to_owned();
-            let domains = panel::field_lines(&request, "lines-domains");
-            let fields = SetOrganisationRequest {
-                name,
-                domains,
-                identity_source: optional_value(&request, "manager"),
-                logo: None,
-            };
-            match panel::transact(&request, |tx| {
-                organisation::set(tx, request.realm(), group, &fields, &request.caller)
-            })
-            .await?
-            {
-                Ok(()) => request.redirect_with_outcome(PATH, FlashMessage::success(lang.text("panel-saved"))).await,
-                Err(error) => {
-                    let field = match error.code {
-                        "no-such-group" if page_id.is_empty() => "name",
-                        "no-such-identity-manager" => "manager",
-                        _ => "lines-domains",
-                    };
-                    render(&request, page_id, FormErrors::single(field, panel::error_message(lang, &error))).await
-                }
-            }
-        }
+        "new" | "set" => match save(&request, group, page_id.is_empty()).await? {
+            Ok(()) => request.redirect_with_outcome(PATH, FlashMessage::success(lang.text("panel-saved"))).await,
+            Err(errors) => render(&request, page_id, errors).await,
+        },
         "delete" => delete(&request, group).await,
         _ => render(&request, page_id, FormErrors::empty()).await,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use woad_identity::users::group::{self, NewGroup};
+    use woad_identity::{Caller, GroupId};
+
+    use super::PATH;
+    use crate::testing::{ConsoleFixture, PageExt, vo};
+
+    #[tokio::test]
+    async fn every_organisation_is_listed_and_a_new_one_replaces_none() {
+        let fixture = ConsoleFixture::new();
+        let browser = fixture.browser("ada");
+        let csrf = browser.get(PATH).await.field_value("csrf");
+        let create = async |name: &str, domains: &str| {
+            let fields =
+                [("csrf", &*csrf), ("act", "new"), ("name", name), ("called", name), ("lines-domains", domains)];
+            browser.post(PATH, &fields).await
+        };
+        for number in 10..=50 {
+            let new = NewGroup { id: GroupId([number; 16]), name: format!("partner{number}"), ..NewGroup::default() };
+            fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system()));
+            assert_eq!(create(&new.name, &format!("@a{number}.example, @B{number}.example")).await.status, 303);
+        }
+        let rejected = create("partner50", "").await;
+        assert!(rejected.status == 400 && rejected.contains_text("already an organisation"), "{}", rejected.text);
+        let next = format!("{PATH}?from=40");
+        assert!(rejected.contains_text(&next));
+        assert!(browser.get(&next).await.contains_text("a50.example, b50.example"));
     }
 }

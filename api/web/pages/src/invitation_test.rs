@@ -111,7 +111,7 @@ async fn member_with_another_email_joins_after_inviter_approval() {
     assert_eq!(stranger.post(&path, &[("csrf", &csrf), ("accept", "true")]).await.location(), path);
     assert!(stranger.get(&path).await.contains_text("You will get an email."));
     assert!(group_names(&fixture, "bob").is_empty());
-    assert!(alice.get("/requests").await.contains_text("Invitations (1)"));
+    assert!(alice.get("/requests").await.contains_text(r#"Invitations <span class="count">1<"#));
     let page = alice.get("/requests/invitations").await;
     let csrf = page.field_value("csrf");
     let id = page.field_value("invitation");

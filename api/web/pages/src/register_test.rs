@@ -73,7 +73,10 @@ async fn user_registers_confirms_is_approved_and_signs_in() {
 
     let alice = fixture.signed_in("alice").await;
     let requests = alice.get("/requests").await;
-    assert!(requests.contains_text("1 person asks for an account.") && requests.contains_text("Registrations (1)"));
+    assert!(
+        requests.contains_text("1 person has requested an account.")
+            && requests.contains_text(r#"Registrations <span class="count">1<"#)
+    );
     let page = alice.get("/requests").await;
     assert!(page.contains_text("Mira Vogt") && page.contains_text("Ines Falk knows me."), "{}", page.text);
     let csrf = page.field_value("csrf");

@@ -28,7 +28,7 @@ async fn bulk_decision_reports_each_outcome_and_decides_nothing_twice() {
     }
     let alice = fixture.signed_in("alice").await;
     let page = alice.get("/requests").await;
-    assert!(page.contains_text("5 people ask for an account.") && page.contains_text("Hello <b>"));
+    assert!(page.contains_text("5 people have requested an account.") && page.contains_text("Hello <b>"));
     let csrf = page.field_value("csrf");
     let chosen = checkbox_names(&page);
     // Another approver rejects one of them in the meantime.

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use askama::filters::Safe;
 use axum::response::Response;
 use raft_store_core::{PermissionDenial, TxDecision};
+use woad_enrolment::invitation::link::{self, LinkStatus};
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
 use woad_identity::GroupId;
@@ -23,7 +24,7 @@ use woad_ui::menu::MenuSection;
 use super::member_list::MAX_SMALL_GROUP;
 use super::{GroupContext, href};
 use crate::path::IdPath;
-use crate::references::DeletionNotice;
+use crate::references::{DeletionNotice, join_first};
 
 /// The maximum number of subgroups deleted together with a group.
 const MAX_SUBGROUPS: usize = 100;
@@ -89,6 +90,25 @@ impl DeletionImpact {
     }
 }
 
+/// Returns a sentence about the invitation links that stop working without these groups, if there are any.
+async fn describe_invitation_links(
+    request: &AuthenticatedRequest,
+    groups: &[ReferenceTarget],
+) -> Result<Option<String>, PageError> {
+    let affected = request.read(|view| {
+        let mut names = Vec::new();
+        for found in link::list(view, request.realm(), &request.caller)? {
+            let mut joined = found.link.row.to_invitation().groups()?.into_iter().map(ReferenceTarget::Group);
+            if found.status == LinkStatus::Active && joined.any(|group| groups.contains(&group)) {
+                names.push(found.link.row.name);
+            }
+        }
+        Ok(names)
+    });
+    let names = affected.await?;
+    Ok((!names.is_empty()).then(|| request.lang().with("group-page-delete-links", "list", join_first(names))))
+}
+
 /// `POST /groups/{id}/delete`.
 pub(super) async fn submit(
     services: Services,
@@ -114,9 +134,13 @@ pub(super) async fn submit(
     }
     let confirmation = impact.confirmation_token();
     if request.is_redisplay() || !request.has_confirmed(&confirmation) {
+        let links = describe_invitation_links(&request, &targets).await?;
+        let mut text = impact.paragraphs(lang);
+        text.extend(notice.cascade.as_deref().map(plain));
+        text.extend(links.as_deref().map(plain));
         let prompt = ConfirmationPrompt {
             title: lang.with("group-page-delete-title", "group", context.full_name.as_str()),
-            text: impact.paragraphs(lang).into_iter().chain(notice.cascade.as_deref().map(plain)).collect(),
+            text,
             submit: lang.with("group-page-delete", "group", context.row.name.as_str()),
             is_destructive: true,
             action: format!("{}/delete", context.href()),

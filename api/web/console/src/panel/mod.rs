@@ -1,6 +1,7 @@
 //! A generic page of headings, tables and forms, used for roles, policies, subscriptions, organisations and reports.
 
 mod domain;
+mod paging;
 mod parts;
 mod report_table;
 
@@ -21,6 +22,7 @@ use woad_ui::menu::MenuSection;
 use woad_ui::{expiry_date, page};
 
 pub(crate) use domain::{error_message, query, to_outcome, transact};
+pub(crate) use paging::paginate;
 pub(crate) use parts::{ActionButton, PanelForm, PanelPart, TableCell, build_table};
 pub(crate) use report_table::{cell_text, complete_report, display_cell, run_report, run_report_page, visible_columns};
 

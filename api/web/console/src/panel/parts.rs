@@ -37,6 +37,8 @@ impl ActionButton {
 pub(crate) struct TableCell {
     pub(crate) text: String,
     pub(crate) href: Option<String>,
+    /// The tone, if the text is shown as a badge.
+    pub(crate) tone: Option<&'static str>,
     pub(crate) buttons: Vec<ActionButton>,
 }
 

@@ -3,7 +3,7 @@
 
 use axum::response::Response;
 use fluent_bundle::FluentArgs;
-use raft_store_core::{AbortError, View};
+use raft_store_core::{AbortError, DAY_MS, View};
 use serde_json::Value;
 use woad_authorization::report::ReportTable;
 use woad_authorization::review::{self, AccessReviewView, CreateAccessReviewRequest, ReviewDecision};
@@ -20,7 +20,7 @@ use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;
 use woad_ui::menu::MenuSection;
 use woad_ui::picker::PickerKind;
-use woad_ui::{pagination, time_format, urls};
+use woad_ui::{time_format, urls};
 
 use super::export;
 use super::rows::build_cell;
@@ -31,17 +31,24 @@ use crate::panel::{
 use crate::picker;
 
 const PATH: &str = "/reviews";
-/// Each item has two forms, so more would make a page too large.
-const ITEMS_PER_PAGE: usize = 40;
 
 fn href(id: &str) -> String {
     urls::build(PATH, &[("name", id)])
 }
 
+/// Formats a deadline as its last day, unless it has a time of day.
+fn format_deadline(lang: Lang, ends_ms: u64) -> String {
+    if ends_ms.is_multiple_of(DAY_MS) {
+        time_format::format_expiry_date(lang, ends_ms).text
+    } else {
+        time_format::format_date_time(lang, ends_ms).text
+    }
+}
+
 fn state_label(lang: Lang, campaign: &AccessReviewView) -> String {
     match campaign.state {
         "collecting" => lang.text("reviews-collecting"),
-        "open" => lang.with("reviews-open", "time", time_format::format_date_time(lang, campaign.ends_ms).text),
+        "open" => lang.with("reviews-open", "time", format_deadline(lang, campaign.ends_ms)),
         "held" => lang.with("reviews-held", "time", time_format::format_date_time(lang, campaign.ends_ms).text),
         "closing" => lang.text("reviews-closing"),
         "cancelled" => lang.text("reviews-cancelled"),
@@ -57,13 +64,20 @@ fn subject_label(lang: Lang, campaign: &AccessReviewView) -> String {
 fn list_panel(request: &AuthenticatedRequest, reviews: &[AccessReviewView], can_manage: bool) -> Panel {
     let lang = request.lang();
     let build_row = |campaign: &AccessReviewView| {
+        let tone = match campaign.state {
+            "collecting" | "open" => "info",
+            "held" | "closing" => "warn",
+            _ => "",
+        };
         vec![
             TableCell::link(format!("{} ({})", campaign.name, campaign.id), href(&campaign.id.to_string())),
             subject_label(lang, campaign).into(),
-            state_label(lang, campaign).into(),
+            TableCell { tone: Some(tone), ..TableCell::from(state_label(lang, campaign)) },
         ]
     };
-    let mut parts = build_table(lang, &["column-name", "column-access", "panel-state"], reviews.iter().map(build_row));
+    let (rows, page_links) = panel::paginate(request, &[], reviews);
+    let mut parts = build_table(lang, &["column-name", "column-access", "panel-state"], rows.iter().map(build_row));
+    parts.extend((!page_links.is_empty()).then_some(PanelPart::Links(page_links)));
     if reviews.is_empty() {
         parts = vec![PanelPart::Empty(lang.text("reviews-none"))];
     }
@@ -152,9 +166,9 @@ fn build_items(
     let headers: Vec<&str> =
         columns.iter().map(|(_, key)| *key).chain(campaign.can_decide.then_some("column-step")).collect();
     let total = items.rows.len();
-    let from = pagination::row_range(&request.page.call).start.min(total);
+    let (rows, page_links) = panel::paginate(request, &[("name", id.as_str())], &items.rows);
     let mut table = Vec::new();
-    for row in items.rows.iter().skip(from).take(ITEMS_PER_PAGE) {
+    for row in rows {
         let cells = columns.iter().map(|(column, _)| build_cell(view, request, items, row, column));
         let buttons = campaign.can_decide.then(|| Ok(build_buttons(request, &id, items, row)));
         table.push(cells.chain(buttons).collect::<Result<Vec<_>, _>>()?);
@@ -167,11 +181,8 @@ fn build_items(
         parts.push(PanelPart::Warning(lang.with("report-partial", "total", lang.format_number(total))));
     }
     parts.extend(build_table(lang, &headers, table.into_iter()));
-    let url_with = |name: &str, value: &str| urls::build(PATH, &[("name", id.as_str()), (name, value)]);
-    let page_link = |start: usize, key: &str| (url_with("from", &start.to_string()), lang.text(key));
-    let mut links = export::download_links(lang, |format| url_with("as", format));
-    links.extend((from > 0).then(|| page_link(from.saturating_sub(ITEMS_PER_PAGE), "paging-before")));
-    links.extend((from + ITEMS_PER_PAGE < total).then(|| page_link(from + ITEMS_PER_PAGE, "paging-next")));
+    let mut links = export::download_links(lang, |format| urls::build(PATH, &[("name", id.as_str()), ("as", format)]));
+    links.extend(page_links);
     parts.push(PanelPart::Links(links));
     Ok(parts)
 }
@@ -257,12 +268,15 @@ async fn create(request: &AuthenticatedRequest) -> Result<Response, PageError> {
                 .await
         }
         Err(error) => {
-            let field = match error.code {
-                "no-such-group" => "group",
-                "no-such-client" => "application",
-                _ => "ends",
+            let lang = request.lang();
+            let (field, message) = match (error.code, error.field) {
+                ("no-such-group", _) => ("group", panel::error_message(lang, &error)),
+                ("no-such-client", _) => ("application", panel::error_message(lang, &error)),
+                (_, Some("group")) => ("group", lang.text("reviews-one-subject")),
+                (_, Some("ends_ms")) => ("ends", lang.text("reviews-invalid-end")),
+                _ => ("called", panel::error_message(lang, &error)),
             };
-            render(request, "", FormErrors::single(field, panel::error_message(request.lang(), &error))).await
+            render(request, "", FormErrors::single(field, message)).await
         }
     }
 }

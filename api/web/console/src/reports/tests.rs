@@ -139,7 +139,9 @@ async fn a_held_review_is_on_the_dashboard_and_is_approved_extended_or_cancelled
         send(&[("act", "extend"), ("name", "1"), ("ends", "2020-01-01")]).await.contains_text("after the current end")
     );
     let extended = send(&[("act", "extend"), ("name", "1"), ("ends", "2027-03-01")]).await;
-    assert!(ada.get(extended.location()).await.contains_text("Open until"));
+    assert!(ada.get(extended.location()).await.contains_text("Open until 1 March 2027<"));
+    let past = send(&[("act", "new"), ("called", "Spring"), ("ends", "2020-01-01")]).await;
+    assert!(past.contains_text("between today and one year from now"), "{}", past.text);
     for (action, number, prompt_text, state) in [
         ("cancel", "1", "revokes nothing more", "Cancelled"),
         ("approve", "2", "is revoked. Unanswered entries:", "is being revoked"),

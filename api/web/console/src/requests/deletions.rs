@@ -24,7 +24,7 @@ use woad_ui::page;
 use woad_ui::pagination::{PageSelector, Pagination};
 use woad_ui::time_format::{FormattedTime, format_date};
 
-use super::tabs::{RequestsTab, build_tabs};
+use super::tabs::{RequestsTab, TabLink, build_tabs};
 
 pub(super) const PATH: &str = "/requests/deletions";
 const PAGE: PageSelector = PageSelector { parameter: "from", size: 25 };
@@ -38,7 +38,7 @@ const REASON: &str = "reason";
 struct DeletionRequestsPage {
     layout: PageLayout,
     csrf: String,
-    tabs: Vec<(String, String, bool)>,
+    tabs: Vec<TabLink>,
     rows: Vec<DeletionRow>,
     paging: Pagination,
     has_more: bool,

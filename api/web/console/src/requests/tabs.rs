@@ -1,6 +1,5 @@
 //! The tabs of the approval pages, each with its number of pending items.
 
-use fluent_bundle::FluentArgs;
 use raft_store_core::{AbortError, View};
 use woad_enrolment::PendingCounts;
 use woad_identity::access::Permission;
@@ -36,22 +35,27 @@ impl RequestsTab {
     }
 }
 
-/// Returns all tabs, for `lists::filter_path`: the URL, the label, and whether it is the current one.
+/// A tab, as `requests_header.html` shows it.
+pub(crate) struct TabLink {
+    pub(crate) href: &'static str,
+    pub(crate) label: String,
+    /// The number of pending items, if there are any.
+    pub(crate) count: Option<String>,
+    pub(crate) is_current: bool,
+}
+
+/// Returns the tabs that the signed-in user may open.
 pub(crate) fn build_tabs(
     request: &AuthenticatedRequest,
     view: &View<'_>,
     current: Option<RequestsTab>,
-) -> Result<Vec<(String, String, bool)>, AbortError> {
+) -> Result<Vec<TabLink>, AbortError> {
     let lang = request.lang();
     let counts = PendingCounts::count(view, &request.page.call.realm, &request.caller)?;
-    let to_tab = |(tab, href, key): (RequestsTab, &str, &str)| {
-        let name = lang.text(key);
-        let count = tab.pending_count(&counts);
-        let mut args = FluentArgs::new();
-        args.set("name", name.as_str());
-        args.set("count", lang.format_number(count));
-        let label = if count == 0 { name.clone() } else { lang.format("requests-tab", &args) };
-        (href.to_owned(), label, current == Some(tab))
+    let to_tab = |(tab, href, key): (RequestsTab, &'static str, &str)| {
+        let pending = tab.pending_count(&counts);
+        let count = (pending > 0).then(|| lang.format_number(pending));
+        TabLink { href, label: lang.text(key), count, is_current: current == Some(tab) }
     };
     let can_read_users = request.has_permission(view, Permission::ReadUsers)?;
     Ok(RequestsTab::ALL

@@ -74,6 +74,7 @@ invite-link-restored = Durch Restore beendet
 invite-link-revoke-title = Link „{ $name }“ widerrufen?
 invite-link-revoke-text = Der Link und die darüber angeforderten Einladungen werden ungültig. Wer beigetreten ist, bleibt Mitglied.
 invite-link-revoked = Der Link wurde widerrufen.
+invite-link-grants-roles = Vergibt Rollen
 invite-done = Die Einladung ist unterwegs.
 invite-done-again = Die Einladung wird noch einmal gesendet. Der frühere Link funktioniert nicht mehr.
 invite-done-revoked = Die Einladung wurde widerrufen.

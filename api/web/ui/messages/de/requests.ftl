@@ -3,7 +3,6 @@ requests-pages = Anträge
 requests-registrations = Konten
 requests-groups = Mitgliedschaften
 requests-invitations = Einladungen
-requests-tab = { $name } ({ $count })
 requests-count =
     { $count ->
         [0] Niemand wartet auf Ihre Entscheidung.

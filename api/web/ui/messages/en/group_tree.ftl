@@ -187,6 +187,7 @@ group-page-move-members = This group has too many members to be moved at once, o
 
 group-page-delete = Delete { $group }
 group-page-delete-title = Delete { $group }?
+group-page-delete-links = These invitation links stop working: { $list }.
 group-page-delete-members =
     { $count ->
         [0] It has no members.

@@ -49,8 +49,8 @@ group-requests-title = Membership requests
 group-requests-count =
     { $count ->
         [0] No requests need your decision.
-        [one] 1 request waits for your decision.
-       *[other] { $count } requests wait for your decision.
+        [one] 1 request needs your decision.
+       *[other] { $count } requests need your decision.
     }
 group-requests-found =
     { $count ->

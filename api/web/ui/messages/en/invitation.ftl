@@ -74,6 +74,7 @@ invite-link-restored = Ended by a restore
 invite-link-revoke-title = Revoke the link “{ $name }”?
 invite-link-revoke-text = The link and the invitations requested through it stop working. Users who have joined remain members.
 invite-link-revoked = The link was revoked.
+invite-link-grants-roles = Grants roles
 invite-done = The invitation is on its way.
 invite-done-again = The invitation was resent. The earlier link no longer works.
 invite-done-revoked = The invitation was revoked.

@@ -3,12 +3,11 @@ requests-pages = Requests
 requests-registrations = Registrations
 requests-groups = Memberships
 requests-invitations = Invitations
-requests-tab = { $name } ({ $count })
 requests-count =
     { $count ->
         [0] No requests need your decision.
-        [one] 1 person asks for an account.
-       *[other] { $count } people ask for an account.
+        [one] 1 person has requested an account.
+       *[other] { $count } people have requested an account.
     }
 requests-found =
     { $count ->

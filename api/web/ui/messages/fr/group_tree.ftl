@@ -187,6 +187,7 @@ group-page-move-members = Ce groupe a trop de membres pour être déplacé d’u
 
 group-page-delete = Supprimer { $group }
 group-page-delete-title = Supprimer { $group } ?
+group-page-delete-links = Ces liens d’invitation cesseront de fonctionner : { $list }.
 group-page-delete-members =
     { $count ->
         [0] Il n’y a personne dans ce groupe.

@@ -74,6 +74,7 @@ invite-link-restored = Annulé par restauration
 invite-link-revoke-title = Révoquer le lien « { $name } » ?
 invite-link-revoke-text = Le lien et les invitations demandées par ce lien cessent de fonctionner. Les utilisateurs déjà inscrits restent membres.
 invite-link-revoked = Le lien a été révoqué.
+invite-link-grants-roles = Attribue des rôles
 invite-done = L’invitation est partie.
 invite-done-again = L’invitation est renvoyée. Le lien précédent ne fonctionne plus.
 invite-done-revoked = L’invitation a été révoquée.

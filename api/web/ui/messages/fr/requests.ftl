@@ -3,7 +3,6 @@ requests-pages = Demandes
 requests-registrations = Comptes
 requests-groups = Adhésions
 requests-invitations = Invitations
-requests-tab = { $name } ({ $count })
 requests-count =
     { $count ->
         [0] Personne n’attend votre décision.

@@ -74,6 +74,7 @@ invite-link-restored = Annullato da ripristino
 invite-link-revoke-title = Revocare il link «{ $name }»?
 invite-link-revoke-text = Il link e gli inviti richiesti tramite esso smettono di funzionare. Chi ha già aderito resta membro.
 invite-link-revoked = Il link è stato revocato.
+invite-link-grants-roles = Assegna ruoli
 invite-done = L’invito è partito.
 invite-done-again = L’invito è stato inviato di nuovo. Il link precedente non funziona più.
 invite-done-revoked = L’invito è stato revocato.

@@ -3,7 +3,6 @@ requests-pages = Richieste
 requests-registrations = Account
 requests-groups = Adesioni
 requests-invitations = Inviti
-requests-tab = { $name } ({ $count })
 requests-count =
     { $count ->
         [0] Nessuno attende la Sua decisione.

@@ -69,6 +69,8 @@ pub struct ResolvedLink {
     pub inviter: Option<User>,
     /// Whether the link can be used.
     pub status: LinkStatus,
+    /// Whether joining its groups grants an administrative or application role.
+    pub grants_roles: bool,
 }
 
 impl ResolvedLink {
@@ -79,6 +81,7 @@ impl ResolvedLink {
             groups: load_group_names(read, link.realm_id(), &invitation.groups()?)?,
             inviter: inviter.map(|user| user.row),
             status: LinkStatus::load(read, &link)?,
+            grants_roles: access::joining_grants_roles(read, link.realm_id(), &invitation.groups()?)?,
             link,
         })
     }

@@ -15,7 +15,7 @@ use woad_ui::expiry_date::parse_end_of_day;
 use woad_ui::menu::MenuSection;
 
 use crate::path::GroupPath;
-use crate::requests::tabs::build_tabs;
+use crate::requests::tabs::{TabLink, build_tabs};
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::input::FormInput;
@@ -35,7 +35,7 @@ const EXPIRY_FIELD: &str = "ends";
 #[template(path = "expiring_memberships.html")]
 struct ExpiringMembershipsPage {
     layout: PageLayout,
-    tabs: Vec<(String, String, bool)>,
+    tabs: Vec<TabLink>,
     csrf: String,
     signed_in_user_id: String,
     group: String,

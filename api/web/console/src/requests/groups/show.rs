@@ -16,7 +16,7 @@ use woad_identity::text::fold;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::menu::MenuSection;
 
-use crate::requests::tabs::{RequestsTab, build_tabs};
+use crate::requests::tabs::{RequestsTab, TabLink, build_tabs};
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::html::{message_with_two_texts, plain};
@@ -42,7 +42,7 @@ const SEARCH: &str = "search";
 #[template(path = "requests_groups.html")]
 struct GroupRequestsPage {
     layout: PageLayout,
-    tabs: Vec<(String, String, bool)>,
+    tabs: Vec<TabLink>,
     csrf: String,
     signed_in_user_id: String,
     /// The outcome of each request that was just decided; `went_well` is set if all succeeded.

@@ -22,7 +22,7 @@ use woad_ui::{expiry_date, page};
 
 use super::group_field::GroupField;
 use super::{nonce, paginate};
-use crate::requests::tabs::{RequestsTab, build_tabs};
+use crate::requests::tabs::{RequestsTab, TabLink, build_tabs};
 
 pub(super) const NAME: &str = "name";
 pub(super) const MAX_USES: &str = "max-uses";
@@ -34,7 +34,7 @@ const PROPOSED_MAX_USES: &str = "30";
 #[template(path = "requests_invitation_links.html")]
 struct InvitationLinksPage {
     layout: PageLayout,
-    tabs: Vec<(String, String, bool)>,
+    tabs: Vec<TabLink>,
     csrf: String,
     signed_in_user_id: String,
     errors: FormErrors,
@@ -58,13 +58,14 @@ struct LinkRow {
     inviter: Option<String>,
     tone: &'static str,
     status: String,
+    grants_roles: bool,
     uses: u32,
     max_uses: u32,
     expires_on: FormattedTime,
 }
 
 impl LinkRow {
-    fn new(lang: Lang, ResolvedLink { link, groups, inviter, status }: ResolvedLink) -> Self {
+    fn new(lang: Lang, ResolvedLink { link, groups, inviter, status, grants_roles }: ResolvedLink) -> Self {
         let (tone, key) = match status {
             LinkStatus::Active => ("good", "invite-link-active"),
             LinkStatus::UsedUp => ("", "invite-link-used-up"),
@@ -79,6 +80,7 @@ impl LinkRow {
             inviter: inviter.as_ref().map(display_name),
             tone,
             status: lang.text(key),
+            grants_roles: grants_roles && status == LinkStatus::Active,
             uses: link.row.uses,
             max_uses: link.row.max_uses,
             expires_on: time_format::format_expiry_date(lang, link.row.expires_ms),

@@ -25,7 +25,7 @@ use woad_ui::{email_status, page};
 use super::batch::InviteOutcome;
 use super::form::InviteForm;
 use super::paginate;
-use crate::requests::tabs::{RequestsTab, build_tabs};
+use crate::requests::tabs::{RequestsTab, TabLink, build_tabs};
 
 #[derive(Template)]
 #[template(path = "requests_invitations.html")]
@@ -34,7 +34,7 @@ struct InvitationsPage {
     error: Option<String>,
     errors: FormErrors,
     results: Vec<(ListEntry, InviteOutcome)>,
-    tabs: Vec<(String, String, bool)>,
+    tabs: Vec<TabLink>,
     csrf: String,
     signed_in_user_id: String,
     /// The invitations with a claim that awaits a decision.

@@ -1,6 +1,7 @@
 //! HTTP tests for inviting lists, and for the form that creates invitation links.
 
 use woad_identity::lifecycle::invitation;
+use woad_identity::users::admin_role::{self, Role, RoleHolder};
 use woad_identity::users::group::{self, NewGroup};
 use woad_identity::{Caller, GroupId};
 
@@ -96,4 +97,17 @@ async fn invalid_or_denied_link_is_not_created() {
         assert_eq!(browser.post(LINKS, &fields).await.status, status, "{user} {invalid:?}");
     }
     assert!(fixture.memory_store.with_view(|view| invitation::link::list(view, &vo())).unwrap().is_empty());
+}
+
+#[tokio::test]
+async fn link_is_flagged_when_its_group_gains_a_role_or_is_to_be_deleted() {
+    let fixture = fixture_with_team();
+    let browser = fixture.browser("ada");
+    let created = browser.open_and_submit(&format!("{LINKS}?group=team"), &[("name", "Course")]).await;
+    assert!(created.status == 200 && !created.contains_text("Grants roles"), "{}", created.text);
+    let holder = RoleHolder::Group(TEAM);
+    fixture.run_operation(|tx| admin_role::grant(tx, &vo(), Role::Auditor, holder, None, &Caller::system()));
+    assert!(browser.get(LINKS).await.contains_text("Grants roles"));
+    let prompt = browser.post(&format!("/groups/{TEAM}/delete"), &[("csrf", &created.field_value("csrf"))]).await;
+    assert!(prompt.contains_text("These invitation links stop working") && prompt.contains_text("Course"));
 }

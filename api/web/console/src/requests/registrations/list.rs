@@ -15,7 +15,7 @@ use woad_ui::menu::MenuSection;
 
 use super::row::{RegistrationRow, matches_search};
 use super::{PAGE_SIZE, outcome};
-use crate::requests::tabs::{RequestsTab, build_tabs};
+use crate::requests::tabs::{RequestsTab, TabLink, build_tabs};
 use woad_ui::error::PageError;
 use woad_ui::layout::PageLayout;
 use woad_ui::page;
@@ -30,7 +30,7 @@ const SEARCH_THRESHOLD: usize = 10;
 #[template(path = "requests.html")]
 struct RegistrationListPage {
     layout: PageLayout,
-    tabs: Vec<(String, String, bool)>,
+    tabs: Vec<TabLink>,
     csrf: String,
     signed_in_user_id: String,
     outcomes: Vec<Safe<String>>,
