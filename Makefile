@@ -60,6 +60,11 @@ test: ## build and run all tests; ARGS is passed to cargo-nextest
 test-full: export WOAD_FULL = 1
 test-full: test ## run all tests at their full size
 
+.PHONY: test-console
+test-console: ## do the everyday tasks in Chromium, and check every page with axe and save screenshots of it
+	@$(SH) 'rm -rf "$${WOAD_ARTIFACTS:-$$WOAD_CACHE/artifacts}/gallery"'
+	@$(MAKE) test-full ARGS="--run-ignored all -E 'test(/^(gallery|everyday_tasks|certificate|saml_modules|saml_idp_products)::.*chromium/)'"
+
 .PHONY: test-sites
 test-sites: ARGS = --run-ignored only -E 'binary(authorization) & test(/^sites::/)'
 test-sites: test ## test real applications as docs/integrate/applications configures them (needs micromamba)

@@ -47,6 +47,16 @@ impl TestCa {
         &self.pem
     }
 
+    /// Writes the CA certificate to `file`, and returns the section of a node's configuration that lets the node
+    /// connect to this CA's servers on loopback.
+    ///
+    /// # Errors
+    /// When the file cannot be written.
+    pub fn outgoing_section(&self, file: &Path) -> Result<String> {
+        fs::write(file, &self.pem)?;
+        Ok(format!("[outgoing]\nallow = ['127.0.0.0/8']\nauthorities = '{}'\n", file.display()))
+    }
+
     /// Issues a certificate for these names and writes `server.pem` and `server.key` to a directory.
     ///
     /// # Errors

@@ -20,3 +20,10 @@ export async function virtualAuthenticator(page) {
   const { authenticatorId } = await devices.send('WebAuthn.addVirtualAuthenticator', { options });
   return { devices, authenticatorId };
 }
+
+/** The virtual authenticator accepts a suggested passkey by itself, so only URLs that end in `#suggest` get suggestions. */
+export function withholdPasskeySuggestions(page) {
+  return page.addInitScript(() => {
+    if (location.hash !== '#suggest' && window.PublicKeyCredential) PublicKeyCredential.isConditionalMediationAvailable = async () => false;
+  });
+}

@@ -1,7 +1,7 @@
 // A user adds an authenticator app and a passkey, signs in with each on other nodes, loses both, and uses a recovery code.
 // The passkey is Chromium's virtual authenticator.
 
-import { code, virtualAuthenticator } from './authenticators.mjs';
+import { code, virtualAuthenticator, withholdPasskeySuggestions } from './authenticators.mjs';
 import { asked, done, ensure, turn } from './conversation.mjs';
 import { keyboard } from './keyboard.mjs';
 import { closed, look as lookAt, openWindow } from './page_checks.mjs';
@@ -9,10 +9,7 @@ import { closed, look as lookAt, openWindow } from './page_checks.mjs';
 const page = await openWindow();
 const keys = keyboard(page);
 const { devices, authenticatorId } = await virtualAuthenticator(page);
-// The virtual authenticator accepts a suggested passkey by itself, so only the step that tests suggestions gets them.
-await page.addInitScript(() => {
-  if (location.hash !== '#suggest' && window.PublicKeyCredential) PublicKeyCredential.isConditionalMediationAvailable = async () => false;
-});
+await withholdPasskeySuggestions(page);
 
 /** Checks the page, then switches to another node. */
 async function look(name) {

@@ -41,8 +41,7 @@ impl Fixture {
         let dir = TempDir::new()?;
         let external_ca = TestCa::with_name("Other servers")?;
         let file = dir.path().join("others.pem");
-        std::fs::write(&file, external_ca.pem())?;
-        let sections = format!("[outgoing]\nallow = ['127.0.0.0/8']\nauthorities = '{}'\n{config}", file.display());
+        let sections = format!("{}{config}", external_ca.outgoing_section(&file)?);
         let cluster = Cluster::start_with_config(ClusterSetup { nodes, ..ClusterSetup::default() }, &sections).await?;
         let load_balancer = LoadBalancer::start(vec![cluster.nodes[nodes - 1].https_address]).await?;
         let realm = cluster.create_realm_behind(&load_balancer, 0, json!({})).await?;

@@ -1,7 +1,6 @@
 //! Tests of outbox delivery while the destinations are down or slow and the sending nodes are killed.
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::net::TcpListener;
 use std::time::Duration;
 
@@ -42,13 +41,6 @@ async fn enqueue_batch(cluster: &Cluster, index: usize, hook: &str) -> Result<()
     Ok(())
 }
 
-/// Returns the configuration section with which a node reaches and trusts the test's webhook servers.
-fn outgoing_section(dir: &TempDir, ca: &TestCa) -> Result<String> {
-    let file = dir.path().join("authority.pem");
-    fs::write(&file, ca.pem())?;
-    Ok(format!("[outgoing]\nallow = ['127.0.0.0/8']\nauthorities = '{}'\n", file.display()))
-}
-
 fn message_id(message: &Value) -> String {
     message["id"].as_str().unwrap_or_default().to_owned()
 }
@@ -69,7 +61,7 @@ async fn messages_are_delivered_although_the_sending_nodes_are_killed() -> Resul
     let ca = TestCa::new()?;
     let smtp_address = free_address()?;
     let hook_address = free_address()?;
-    let sections = SmtpSink::config_section(smtp_address) + &outgoing_section(&dir, &ca)?;
+    let sections = SmtpSink::config_section(smtp_address) + &ca.outgoing_section(&dir.path().join("ca.pem"))?;
     let mut cluster = Cluster::start_with_config(ClusterSetup::default(), &sections).await?;
 
     // Both destinations are down.
@@ -157,7 +149,7 @@ async fn hanging_servers_and_recipients_do_not_delay_healthy_ones() -> Result<()
     let hook_address = free_address()?;
     let sink = SmtpSink::start(smtp_address, Duration::ZERO).await?;
     let hook = WebhookServer::start(hook_address, &ca, dir.path(), Duration::ZERO).await?;
-    let sections = SmtpSink::config_section(smtp_address) + &outgoing_section(&dir, &ca)?;
+    let sections = SmtpSink::config_section(smtp_address) + &ca.outgoing_section(&dir.path().join("ca.pem"))?;
     let cluster = Cluster::start_with_config(ClusterSetup { nodes: 1, ..ClusterSetup::default() }, &sections).await?;
     let send = async |kind: &str, to: String| {
         cluster.node(0)?.admin.post(MESSAGES_PATH, &json!({ "kind": kind, "to": to })).await?.expect_status(201)

@@ -71,7 +71,7 @@ async fn simplesamlphp_and_lemonldap_users_sign_in_and_out_with_chromium() -> Re
         .await?;
     let notebook = TestApplication::from_client(client, &redirect_uri, ClientType::Confidential);
     let input = json!({
-        "chromium": CHROMIUM, "artifacts": create_artifacts_dir("saml")?, "issuer": fixture.realm.issuer, "password": PASSWORD,
+        "chromium": CHROMIUM, "artifacts": create_artifacts_dir("gallery/saml")?, "issuer": fixture.realm.issuer, "password": PASSWORD,
         "authorize": notebook.authorization_url(SCOPE, &[]), "authority": fixture.ca.pem(), "lemonldap": lemon.origin,
         "simplesamlphp": { "origin": simple.origin, "metadata": simple.metadata_url(), "folder": simple.dir.path() },
     });

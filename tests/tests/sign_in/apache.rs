@@ -113,8 +113,7 @@ async fn apache_mod_auth_openidc_signs_a_user_in_and_out() -> Result<()> {
     // The nodes trust Apache's CA from startup.
     let ca = TestCa::with_name("Apache test CA")?;
     let ca_file = NamedTempFile::new()?;
-    fs::write(&ca_file, ca.pem())?;
-    let outgoing = format!("[outgoing]\nallow = ['127.0.0.0/8']\nauthorities = '{}'\n", ca_file.path().display());
+    let outgoing = ca.outgoing_section(ca_file.path())?;
     let fixture = Fixture::with_config(&outgoing).await?;
     let mut apache = Apache::new(&fixture)?;
     let post_logout_uri = format!("{}/goodbye", apache.origin());

@@ -200,9 +200,9 @@ async fn users_link_their_certificate_and_sign_in_with_it_in_chromium() -> Resul
         "pki": pki_dir(),
         "user": fixture.alice.user_name,
         "password": fixture.alice.password,
-        "artifacts": create_artifacts_dir("certificate")?,
+        "artifacts": create_artifacts_dir("gallery/certificate")?,
     });
     ExternalProgram::node(&modules, "certificate.mjs").run_interactive(&input, &fixture.load_balancer, TIMEOUT).await?;
-    println!("screenshots: {}", create_artifacts_dir("certificate")?.display());
+    println!("screenshots: {}", create_artifacts_dir("gallery/certificate")?.display());
     fixture.cluster.finish().await
 }

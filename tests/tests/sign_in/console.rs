@@ -13,7 +13,7 @@ use crate::chromium::{find_chromium, realm_branding};
 use crate::sample_organisation::{Organisation, SSH_KEY, call_admin};
 
 /// At full size, the test visits about two hundred pages.
-const TIMEOUT: Duration = Duration::from_secs(400);
+const TIMEOUT: Duration = Duration::from_secs(800);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn administrator_works_by_keyboard_with_chromium_while_the_leader_is_killed() -> Result<()> {

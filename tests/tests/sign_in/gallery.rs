@@ -1,6 +1,5 @@
 //! Takes screenshots of all pages, for developers who change them.
 
-use std::collections::BTreeMap;
 use std::slice;
 use std::time::{Duration, SystemTime};
 
@@ -13,25 +12,12 @@ use woad_tests::{
 };
 
 use crate::chromium::{find_chromium, realm_branding};
-use crate::links::crawl;
+use crate::links::follow_links;
 use crate::sample_objects::add_sample_objects;
 use crate::sample_organisation::{Organisation, SSH_KEY, call_admin};
 
-/// The time limit for about a hundred pages, each inspected three times.
-const TIMEOUT: Duration = Duration::from_secs(900);
-/// Links that lead to a file, which a browser saves instead of showing it.
-const DOWNLOADS: [&str; 2] = ["/account/data", "/saml/idp/metadata"];
-/// Pages that look different with a query parameter, or that need one.
-const WITH_PARAMETERS: &[&str] = &[
-    "/access/role?",
-    "/search?search=a",
-    "/people?only=expired",
-    "/people?only=role",
-    "/groups?below",
-    "/applications/*/change?part=access",
-    "/applications/*/change?part=tokens",
-    "/applications/*/change?part=proof",
-];
+/// The time limit for up to two hundred pages, each inspected three times, on a busy machine.
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(3_000);
 
 /// Registers a client and returns its description in the form that the script expects.
 async fn register_client(cluster: &Cluster, realm: &Realm, id: &str, scope: &str, extra: Value) -> Result<Value> {
@@ -70,31 +56,19 @@ async fn populate_account(cluster: &Cluster, realm: &Realm, account: &TestUser) 
     Ok(())
 }
 
-/// Returns a URL for each console page, keyed by the name of its screenshots.
-async fn collect_console_pages(
-    cluster: &Cluster,
-    realm: &Realm,
-    administrator: &TestUser,
-) -> Result<BTreeMap<String, String>> {
-    let crawled_pages = crawl(Browser::new(&cluster.endpoints(), &realm.issuer), realm, administrator).await?;
-    let is_page = |page: &str| {
-        !DOWNLOADS.contains(&page)
-            && (!page.contains('?')
-                || WITH_PARAMETERS.iter().any(|prefix| page.starts_with(prefix) && !page.contains('&')))
-    };
-    let pages = crawled_pages.into_iter().filter(|(page, _)| is_page(page));
-    Ok(pages
-        .map(|(page, url)| (page.trim_matches('/').replace(['/', '?', '='], "-").replace('*', "one"), url))
-        .collect())
-}
-
 async fn create_link(cluster: &Cluster, path: &str, body: &Value) -> Result<String> {
     let created = call_admin(&cluster.nodes[0].admin, "POST", path, body).await?;
     Ok(created.get("url").and_then(Value::as_str).context("no link")?.to_owned())
 }
 
+/// Creates the administrator `root`, and returns the link at which they set their password.
+pub(crate) async fn create_administrator_link(cluster: &Cluster, realm: &Realm) -> Result<String> {
+    let administrator = json!({"user_name": "root", "email": "root@example.org", "given": "Rut", "family": "Okoye"});
+    create_link(cluster, &format!("/v1/realms/{}/administrators", realm.id), &administrator).await
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "makes pictures to be looked at; CONTRIBUTING.md says how to run it"]
+#[ignore = "makes pictures to be looked at; `make test-console` runs it"]
 async fn every_page_is_captured_with_chromium() -> Result<()> {
     let modules = find_node_modules().context("WOAD_NODE_MODULES names no packages of tests/web")?;
     let chromium = find_chromium().context("Chromium is not installed")?;
@@ -141,13 +115,11 @@ async fn every_page_is_captured_with_chromium() -> Result<()> {
         "grant_types": ["urn:ietf:params:oauth:grant-type:device_code", "refresh_token"],
     });
     register_client(&cluster, &realm, "tools", read_scope, device).await?;
-    let codes =
-        cluster.nodes[0].https.post_form("/devicecode", &[("client_id", "tools")]).await?.expect_status(200)?.json()?;
-    let administrator = json!({"user_name": "root", "email": "root@example.org", "given": "Rut", "family": "Okoye"});
-    let administrator_link = create_link(&cluster, &format!("{path}/administrators"), &administrator).await?;
+    let administrator_link = create_administrator_link(&cluster, &realm).await?;
     let organisation = Organisation::new(&cluster, &realm, &sink).await?;
     add_sample_objects(&cluster, &realm, "")?;
 
+    let crawl_as = |user| follow_links(Browser::new(&cluster.endpoints(), &realm.issuer), &realm, user);
     let input = json!({
         "chromium": chromium,
         "artifacts": create_artifacts_dir("gallery")?,
@@ -161,10 +133,12 @@ async fn every_page_is_captured_with_chromium() -> Result<()> {
         "reader": register_client(&cluster, &realm, "reader", read_scope, client_details).await?,
         "worker": register_client(&cluster, &realm, "worker", write_scope, client_metadata("Job runner")).await?,
         "native": register_client(&cluster, &realm, "native", "openid profile", native).await?,
-        "user_code": codes["user_code"],
         "link": create_link(&cluster, &format!("{path}/users/{}/set-password-link", alice.id), &json!({})).await?,
         "administrator": organisation.administrator.user_name,
-        "console": collect_console_pages(&cluster, &realm, &organisation.administrator).await?,
+        "console": crawl_as(&organisation.administrator).await?.urls,
+        "member": organisation.member.user_name,
+        "member_pages": crawl_as(&organisation.member).await?.urls,
+        "manager": organisation.manager.user_name,
         "administrator_link": administrator_link,
     });
     ExternalProgram::node(&modules, "gallery.mjs")

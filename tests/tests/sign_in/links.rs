@@ -96,8 +96,15 @@ fn find_problem(response: &HttpResponse) -> Option<String> {
     }
 }
 
-/// Follows all links from the start page, one for each URL pattern. Returns the followed URL for each pattern.
-pub(crate) async fn crawl(mut browser: Browser, realm: &Realm, user: &TestUser) -> Result<BTreeMap<String, String>> {
+/// The result of following all links.
+pub(crate) struct FollowedLinks {
+    /// The followed URL for each pattern.
+    pub(crate) urls: BTreeMap<String, String>,
+    problems: Vec<String>,
+}
+
+/// Follows all links from the start page, one for each URL pattern.
+pub(crate) async fn follow_links(mut browser: Browser, realm: &Realm, user: &TestUser) -> Result<FollowedLinks> {
     let page = browser.open("/login").await?;
     browser.log_in(page, &user.user_name, &user.password).await?;
     let start = Url::parse(&realm.issuer)?.join("/home")?;
@@ -139,8 +146,14 @@ pub(crate) async fn crawl(mut browser: Browser, realm: &Realm, user: &TestUser) 
             }
         }
     }
+    Ok(FollowedLinks { urls: visited, problems })
+}
+
+/// Follows all links and fails if a page has a problem. Returns the followed URL for each pattern.
+async fn crawl(browser: Browser, realm: &Realm, user: &TestUser) -> Result<BTreeMap<String, String>> {
+    let FollowedLinks { urls, problems } = follow_links(browser, realm, user).await?;
     ensure!(problems.is_empty(), "as {}:\n{}", user.user_name, problems.join("\n"));
-    Ok(visited)
+    Ok(urls)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -8,6 +8,7 @@ mod certificate;
 mod chromium;
 mod console;
 mod dev;
+mod everyday_tasks;
 mod fixture;
 mod gallery;
 mod jupyterhub;

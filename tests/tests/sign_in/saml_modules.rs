@@ -105,7 +105,7 @@ async fn run_scenario(fixture: &Fixture, ca: &TestCa, modules: &Path) -> Result<
     let created = woadctl(fixture, &args.split(' ').chain(extra).collect::<Vec<_>>())?;
     ensure!(created.contains("https://archive.example/shibboleth") && !created.contains("secret:"), "{created}");
     let mut input = json!({
-        "chromium": CHROMIUM, "artifacts": create_artifacts_dir("saml-applications")?, "issuer": fixture.realm.issuer, "metadata": mellon_metadata,
+        "chromium": CHROMIUM, "artifacts": create_artifacts_dir("gallery/saml-applications")?, "issuer": fixture.realm.issuer, "metadata": mellon_metadata,
         "password": fixture.user.password, "id": fixture.user.id, "mellon": mellon, "shibboleth": shibboleth, "by_soap": true,
     });
     let output: Value = ExternalProgram::node(modules, "saml_applications.mjs")
@@ -134,8 +134,7 @@ async fn mod_auth_mellon_and_shibboleth_sign_users_in_and_out_with_chromium() ->
     };
     let ca = TestCa::with_name("Apache test CA")?;
     let trusted = NamedTempFile::new()?;
-    fs::write(&trusted, ca.pem())?;
-    let outgoing = format!("[outgoing]\nallow = ['127.0.0.0/8']\nauthorities = '{}'\n", trusted.path().display());
+    let outgoing = ca.outgoing_section(trusted.path())?;
     let fixture = Fixture::with_config(&outgoing).await?;
     let read_logs = || {
         let log = fs::read_to_string(fixture.dir.path().join("applications.log")).unwrap_or_default();
