@@ -2,6 +2,7 @@
 //! few users and with many.
 
 mod clients;
+mod compare;
 mod console;
 mod groups;
 mod scenarios;
@@ -9,25 +10,24 @@ mod scenarios;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, ensure};
+use anyhow::ensure;
 use http::StatusCode;
+use serde_json::json;
 
 use self::groups::{CreatedGroups, MEMBERS_PER_GROUP};
 use self::scenarios::{ListScenario, scim_scenarios};
-use crate::bottleneck::{CpuMeter, WaitCause};
 use crate::harness::{BenchCluster, START_TIMEOUT, wait_until_ready};
-use crate::load::{self, LoadTarget, RepeatWorkload, RequestSpec, RunSeries};
+use crate::load::{self, LoadTarget, RequestSpec};
 use crate::machine::{cpu_time, memory_mib};
-use crate::measure::{RUN_DURATIONS, RUNS, RunDurations};
+use crate::policy_decisions::send_admin_request;
 use crate::report::{Report, ResultRow, print_progress};
 use crate::runner;
 use crate::scim::{Provisioner, USERS_PATH};
 
 /// The number of users to compare with.
 const BASELINE_USERS: usize = 1_000;
-/// The number of clients, each with one request in flight. It equals the number of full scans that a node runs
-/// concurrently.
-const CLIENTS: usize = 4;
+/// The lifetime of access tokens and idle sessions, which must outlast the benchmark.
+const CREDENTIAL_SECONDS: u32 = 6 * 3600;
 /// The number of concurrent creates, and the number of creates between two progress messages.
 const CREATES: (usize, usize) = (64, 20_000);
 /// The time within which the in-memory lists must be complete after a start, and a node must be idle after many writes.
@@ -73,6 +73,8 @@ impl PopulatedNode {
     async fn new(dir: &Path, count: usize) -> anyhow::Result<Self> {
         std::fs::create_dir(dir)?;
         let cluster = BenchCluster::start_single_node(dir).await?;
+        let settings = json!({"settings": {"access_token_seconds": CREDENTIAL_SECONDS, "session_idle_seconds": CREDENTIAL_SECONDS}});
+        send_admin_request(cluster.admin()?, "PATCH", &format!("/v1/realms/{}", cluster.realm.id), &settings).await?;
         let provisioner = Provisioner::register(&cluster).await?;
         let groups = CreatedGroups::default();
         let target = provisioner.target([cluster.leader()?], &cluster)?;
@@ -86,8 +88,10 @@ impl PopulatedNode {
         self.provisioner.target([self.cluster.leader()?], &self.cluster)
     }
 
-    async fn scenarios(&self) -> anyhow::Result<Vec<ListScenario>> {
+    /// Creates the clients, roles and sessions that the scenarios need, and returns the scenarios.
+    async fn prepare_scenarios(&self) -> anyhow::Result<Vec<ListScenario>> {
         let users = self.provisioner.created();
+        clients::create_clients(&self.cluster, users).await?;
         let mut scenarios = console::console_scenarios(&self.cluster, users, &self.groups, &self.busy_user_id).await?;
         scenarios.extend(scim_scenarios(&self.target()?, users, &self.groups, &self.busy_user_id).await?);
         Ok(scenarios)
@@ -96,39 +100,6 @@ impl PopulatedNode {
     fn memory(&self) -> anyhow::Result<f64> {
         memory_mib(self.cluster.leader()?.process_id()?, "VmRSS")
     }
-}
-
-/// Adds a row for each scenario, alternating between the node with many users and the one with few.
-async fn measure(small_node: &PopulatedNode, large_node: &PopulatedNode, report: &mut Report) -> anyhow::Result<()> {
-    let users = large_node.provisioner.created();
-    for (small, large) in small_node.scenarios().await?.iter().zip(&large_node.scenarios().await?) {
-        let RunDurations { warm_up, run } = RUN_DURATIONS;
-        let bytes =
-            large.target.send(0, large.requests.first().context("the scenario has no requests")?).await?.body().len();
-        load::run(&small.target, CLIENTS, &RepeatWorkload::new(&small.requests, warm_up, small.needle)).await?;
-        load::run(&large.target, CLIENTS, &RepeatWorkload::new(&large.requests, warm_up, large.needle)).await?;
-        let mut small_runs = RunSeries::default();
-        let mut large_runs = RunSeries::default();
-        let meter = CpuMeter::start();
-        for _ in 0..RUNS {
-            small_runs.add(
-                load::run(&small.target, CLIENTS, &RepeatWorkload::new(&small.requests, run, small.needle)).await?,
-            );
-            large_runs.add(
-                load::run(&large.target, CLIENTS, &RepeatWorkload::new(&large.requests, run, large.needle)).await?,
-            );
-        }
-        let limit = meter.stop().bottleneck(WaitCause::RoundTrips);
-        let row = ResultRow::from_series(format!("{}, {CLIENTS} clients, {users} users", large.name), &large_runs)?
-            .with_bottleneck(limit);
-        let row = row.with_peer_latency(
-            &format!("with {} users", small_node.provisioner.created()),
-            &small_runs,
-            &large_runs,
-        )?;
-        report.add(row.with_comparison(&format!("{} KiB", bytes.div_ceil(1024))));
-    }
-    Ok(())
 }
 
 /// Returns the time from a node's start until a search over all users succeeds again.
@@ -155,8 +126,11 @@ fn creation_rate_row(name: String, count: usize, since: Instant) -> anyhow::Resu
 
 /// Runs all list benchmarks with this many users.
 pub(crate) fn run(count: usize) -> anyhow::Result<()> {
+    let mut failures = Vec::new();
     runner::run(async |dir, _, report: &mut Report| {
         let small_node = PopulatedNode::new(&dir.join("few"), BASELINE_USERS).await?;
+        let small_scenarios = small_node.prepare_scenarios().await?;
+        compare::check_all(&small_scenarios).await?;
         let mut large_node = PopulatedNode::new(&dir.join("many"), BASELINE_USERS).await?;
         let target = large_node.target()?;
         let start = Instant::now();
@@ -170,11 +144,24 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
         large_node.groups.create_up_to(&target, count / MEMBERS_PER_GROUP).await?;
         let name = format!("memberships in {} new groups of {MEMBERS_PER_GROUP}", count / MEMBERS_PER_GROUP);
         report.add(creation_rate_row(name, count.saturating_sub(BASELINE_USERS), start)?);
-        for node in [&small_node, &large_node] {
-            clients::create_clients(&node.cluster, node.provisioner.created()).await?;
+        let large_scenarios = large_node.prepare_scenarios().await?;
+        if let Err(error) = wait_until_idle(&large_node.cluster).await {
+            print_progress(&format!("{error:#}; measuring anyway"));
         }
-        wait_until_idle(&large_node.cluster).await?;
-        measure(&small_node, &large_node, report).await?;
+        print_progress(&format!(
+            "the node with {count} users is process {}",
+            large_node.cluster.leader()?.process_id()?
+        ));
+        for (small, large) in small_scenarios.iter().zip(&large_scenarios) {
+            print_progress(&format!("measuring {}", large.name));
+            match compare::measure(small, large, count).await {
+                Ok(row) => report.add(row),
+                Err(error) => {
+                    print_progress(&format!("FAILED {}: {error:#}", large.name));
+                    failures.push(large.name);
+                }
+            }
+        }
         report.add(ResultRow::new(
             format!("memory (RSS) with {count} users, after the list requests"),
             large_node.memory()?,
@@ -190,5 +177,7 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
         ));
         small_node.cluster.processes.stop().await?;
         large_node.cluster.processes.stop().await
-    })
+    })?;
+    ensure!(failures.is_empty(), "these scenarios failed: {}", failures.join("; "));
+    Ok(())
 }

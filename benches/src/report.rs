@@ -205,7 +205,7 @@ pub(crate) struct Report {
 
 impl Report {
     pub(crate) fn add(&mut self, row: ResultRow) {
-        print_progress(&format!("{}: {}", row.name, row.formatted_value));
+        print_progress(format!("{}: {}  {}  {}", row.name, row.formatted_value, row.p50, row.comparison).trim_end());
         self.rows.push(row);
     }
 

@@ -4,6 +4,7 @@ use serde_json::json;
 
 use crate::harness::BenchCluster;
 use crate::policy_decisions::send_admin_request;
+use crate::report::print_progress;
 use crate::scim::user_name;
 
 /// Returns the number of clients for this many users. Even a small realm fills a page of the list.
@@ -15,15 +16,18 @@ pub(super) fn client_name(number: usize) -> String {
     format!("portal{number:05}")
 }
 
-/// Creates the clients, the role `staff` with as many holders, and the role `chair` with one.
+/// Creates the clients with one role each, the role `staff` with as many holders, and the role `chair` with one.
 pub(super) async fn create_clients(cluster: &BenchCluster, users: usize) -> anyhow::Result<()> {
-    let admin = cluster.admin()?;
+    print_progress(&format!("creating {} clients, roles and assignments", client_count(users)));
+    let admin = &cluster.admin()?.with_long_timeout();
+    let roles = format!("/v1/realms/{}/application-roles", cluster.realm.id);
     for number in 0..client_count(users) {
         let client =
             json!({"client_name": client_name(number), "grant_types": ["client_credentials"], "scope": "openid"});
-        cluster.realm.create_client_from(admin, &json!({ "client": client })).await?;
+        let created = cluster.realm.create_client_from(admin, &json!({ "client": client })).await?;
+        send_admin_request(admin, "PUT", &format!("{roles}?role={}/editor", created.id), &json!({})).await?;
     }
-    let roles = format!("/v1/realms/{}/application-roles", cluster.realm.id);
+
     for (role, holders) in [("chair", 1), ("staff", client_count(users))] {
         send_admin_request(admin, "PUT", &format!("{roles}?role={role}"), &json!({})).await?;
         for number in 0..holders {

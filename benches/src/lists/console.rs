@@ -1,6 +1,7 @@
 //! The console's lists, opened by an administrator and by the manager of one group.
 
 use std::net::Ipv4Addr;
+use std::time::Duration;
 
 use anyhow::Context as _;
 use http::header::{AUTHORIZATION, COOKIE};
@@ -12,8 +13,14 @@ use super::groups::CreatedGroups;
 use super::scenarios::{ListScenario, SAMPLE_SIZE, sample_positions};
 use crate::harness::{BenchCluster, open_browser, sign_in};
 use crate::load::LoadTarget;
+use crate::measure::RunDurations;
 use crate::scim::user_name;
 
+/// Pages are many and respond within milliseconds, so their samples are short.
+const PAGE_DURATIONS: RunDurations =
+    RunDurations { warm_up: Duration::from_millis(150), run: Duration::from_millis(250) };
+/// The number of sign-ins of each of the two users. Together they fill a page of the audit log.
+const SIGN_INS: usize = 30;
 /// The number of rows on a page of users.
 const ROWS_PER_PAGE: usize = 50;
 /// A string that every user's email address contains.
@@ -39,6 +46,7 @@ const OTHER_PAGES: &[(&str, &str, &str)] = &[
     ("console: picker, text that matches most groups", "/picker?kind=group&search=o", PICKER_MATCH),
     ("console: picker, text that matches most applications", "/picker?kind=application&search=portal", PICKER_MATCH),
     ("console: picker, one role", "/picker?kind=role&search=chair", PICKER_MATCH),
+    ("console: picker, text that matches most roles", "/picker?kind=role&search=editor", PICKER_MATCH),
     ("console: expiring accounts", "/people?only=ending", ANY_PAGE),
     ("console: pending expiries", "/overview/ends", ANY_PAGE),
     ("console: registration requests", "/requests", ANY_PAGE),
@@ -49,7 +57,7 @@ const OTHER_PAGES: &[(&str, &str, &str)] = &[
     ("console: scope policies", "/access", ANY_PAGE),
     ("console: scopes", "/access/scopes", ANY_PAGE),
     ("console: exchange policies", "/access/exchange", ANY_PAGE),
-    ("console: roles", "/access/roles", ANY_PAGE),
+    ("console: roles", "/access/roles", "rel=\"next\""),
     ("console: Cedar policies", "/access/policies", ANY_PAGE),
     ("console: organisations", "/access/organisations", ANY_PAGE),
     ("console: VOMS", "/voms", ANY_PAGE),
@@ -57,10 +65,10 @@ const OTHER_PAGES: &[(&str, &str, &str)] = &[
     ("console: access reviews", "/reviews", ANY_PAGE),
     ("console: daily usage", "/reports/usage", ANY_PAGE),
     ("console: tokens by application", "/reports/tokens", ANY_PAGE),
-    ("console: unused accounts report", "/reports/unused-accounts", ANY_PAGE),
-    ("console: unused applications report", "/reports/unused-clients", ANY_PAGE),
-    ("console: weak spots", "/reports/weak", ANY_PAGE),
-    ("console: audit log, sign-ins", "/history?kind=session.", ANY_PAGE),
+    ("console: unused accounts report", "/reports/unused-accounts", "Nothing to report"),
+    ("console: unused applications report", "/reports/unused-clients", "Nothing to report"),
+    ("console: weak spots", "/reports/weak", "provisioner"),
+    ("console: audit log, sign-ins", "/history?kind=session.", "rel=\"next\""),
     ("console: sent emails", "/settings/sent-emails", ANY_PAGE),
     ("console: home", "/home", ANY_PAGE),
     ("console: own applications", "/account/applications", ANY_PAGE),
@@ -77,6 +85,9 @@ async fn sign_in_with_role(cluster: &BenchCluster, name: &str, mut role: Value) 
     role.as_object_mut().context("no role")?.insert("user".to_owned(), json!(user_marker.id));
     let granted = admin.post(&format!("/v1/realms/{}/roles", realm.id), &role).await?;
     anyhow::ensure!(granted.status < 300, "no role for {name}: {}", granted.body);
+    for _ in 1..SIGN_INS {
+        sign_in(&mut open_browser(node, Ipv4Addr::LOCALHOST, realm), &user_marker).await?;
+    }
     let mut browser = open_browser(node, Ipv4Addr::LOCALHOST, realm);
     sign_in(&mut browser, &user_marker).await?;
     cluster.target(node)?.without_header(&AUTHORIZATION).with_header(COOKIE, &browser.cookie_header())
@@ -142,5 +153,5 @@ pub(crate) async fn console_scenarios(
         scenario("console: picker, one user", single_user_paths.collect(), PICKER_MATCH),
     ]);
     scenarios.extend(OTHER_PAGES.iter().map(|&(name, path, needle)| single_path_scenario(name, path, needle)));
-    Ok(scenarios)
+    Ok(scenarios.into_iter().map(|page| ListScenario { durations: PAGE_DURATIONS, ..page }).collect())
 }

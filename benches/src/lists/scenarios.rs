@@ -3,6 +3,7 @@
 use super::groups::{CreatedGroups, GROUPS_PATH};
 use crate::harness::url_encode;
 use crate::load::{LoadTarget, RequestSpec};
+use crate::measure::{RUN_DURATIONS, RunDurations};
 use crate::scim::{USERS_PATH, list_path, requests_by_id, user_name};
 
 /// The number of users or groups that are requested in rotation.
@@ -17,11 +18,18 @@ pub(crate) struct ListScenario {
     pub(crate) requests: Vec<RequestSpec>,
     /// A string that every response must contain.
     pub(crate) needle: &'static str,
+    pub(crate) durations: RunDurations,
 }
 
 impl ListScenario {
     pub(super) fn new(name: &'static str, target: &LoadTarget, paths: Vec<String>, needle: &'static str) -> Self {
-        Self { name, target: target.clone(), requests: paths.into_iter().map(RequestSpec::get).collect(), needle }
+        Self {
+            name,
+            target: target.clone(),
+            requests: paths.into_iter().map(RequestSpec::get).collect(),
+            needle,
+            durations: RUN_DURATIONS,
+        }
     }
 }
 
@@ -73,6 +81,7 @@ pub(crate) async fn scim_scenarios(
         ListScenario {
             name: "get user by ID",
             target: call.clone(),
+            durations: RUN_DURATIONS,
             requests: requests_by_id(call, &by_name.requests).await?,
             needle: "\"userName\":",
         },
