@@ -42,6 +42,8 @@ struct ReportPage {
 struct ReportResult {
     /// The warning that rows may be missing.
     warning: Option<String>,
+    /// The message key that explains an empty result.
+    empty_hint: &'static str,
     charts: Vec<UsageChart>,
     weaknesses: Vec<Weakness>,
     headers: Vec<String>,
@@ -84,6 +86,11 @@ fn build_result(
     let columns = panel::visible_columns(table, hidden_columns);
     let mut result = ReportResult {
         warning: table.missing.map(|_| lang.with("report-partial", "total", lang.format_number(table.rows.len()))),
+        empty_hint: match name {
+            "tokens" => "report-empty-tokens",
+            "unused-accounts" | "unused-clients" => "report-empty-unused",
+            _ => "report-empty-other",
+        },
         charts: Vec::new(),
         weaknesses: Vec::new(),
         headers: columns.iter().map(|(_, key)| lang.text(key)).collect(),

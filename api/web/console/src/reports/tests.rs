@@ -61,6 +61,13 @@ async fn policies_can_be_dry_run_before_saving() {
 }
 
 #[tokio::test]
+async fn a_report_without_findings_has_no_next_page() {
+    let fixture = ConsoleFixture::new();
+    let page = fixture.browser("ada").get("/reports/unused-accounts").await;
+    assert!(page.contains_text("Enter fewer days") && !page.text.contains("rel=\"next\""), "{}", page.text);
+}
+
+#[tokio::test]
 async fn webhook_key_is_shown_once() {
     let fixture = ConsoleFixture::new();
     let ada = fixture.browser("ada");

@@ -34,6 +34,8 @@ pub(super) struct Weakness {
     /// The name of the realm, client, policy or user.
     pub(super) subject: String,
     pub(super) client_id: String,
+    /// Whether another client in the report has the same name.
+    pub(super) has_namesake: bool,
     pub(super) finding: String,
     pub(super) remedy: String,
     /// `None` if the user may not fix it, or the console has no page for it.
@@ -47,7 +49,12 @@ impl Weakness {
             || ["finding", "cure"].map(|column| cell_text(table, row, column)),
             |(_, keys)| keys.map(|key| lang.text(key)),
         );
+        let is_namesake = |other: &Vec<Value>| {
+            cell_text(table, other, "name") == name && cell_text(table, other, "client_id") != client_id
+        };
+        let has_namesake = !client_id.is_empty() && !name.is_empty() && table.rows.iter().any(is_namesake);
         Self {
+            has_namesake,
             icon: if client_id.is_empty() { "shield" } else { "apps" },
             remedy_url: remedy_url(&code, &client_id, &name).filter(|_| can_fix),
             subject: if name.is_empty() { client_id.clone() } else { name },
