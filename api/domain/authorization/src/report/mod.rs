@@ -5,6 +5,7 @@
 
 mod access;
 mod access_filter;
+mod candidates;
 mod dry_run;
 mod parameters;
 mod past_access;
@@ -22,6 +23,7 @@ mod tests;
 
 use raft_store_core::View;
 use woad_identity::access::Permission;
+use woad_identity::listing::RealmLists;
 use woad_identity::{Caller, RealmId};
 
 pub use dry_run::{PolicySimulation, simulate_scope_policy};
@@ -54,6 +56,24 @@ pub fn start(
     parameters: &ReportParameters,
     caller: &Caller,
 ) -> AuthorizationResult<RunningReport> {
+    start_with_lists(view, realm, name, parameters, None, caller)
+}
+
+/// Returns whether [`start_with_lists`] makes this report faster.
+#[must_use]
+pub fn uses_lists(name: &str) -> bool {
+    matches!(name, "unused-accounts" | "unused-clients" | "weak")
+}
+
+/// Like [`start`], but skips the users and clients that the realm's in-memory lists rule out.
+pub fn start_with_lists(
+    view: &View<'_>,
+    realm: &RealmId,
+    name: &str,
+    parameters: &ReportParameters,
+    lists: Option<&RealmLists>,
+    caller: &Caller,
+) -> AuthorizationResult<RunningReport> {
     let (name, parameter_names) = REPORTS
         .into_iter()
         .find(|(report_name, _)| *report_name == name)
@@ -71,12 +91,12 @@ pub fn start(
         "assignments" => role_assignments::start(view, realm, parameters)?,
         "usage" => usage::start_daily_usage(view, parameters)?,
         "tokens" => usage::start_tokens(view, parameters)?,
-        "unused-accounts" => usage::start_unused_accounts(view, parameters)?,
-        "unused-clients" => usage::start_unused_clients(view, realm, parameters)?,
+        "unused-accounts" => usage::start_unused_accounts(view, parameters, lists)?,
+        "unused-clients" => usage::start_unused_clients(view, realm, parameters, lists)?,
         "review" => review_items::start(view, realm, parameters, caller)?,
         "refused-people" => scim_rejected_users::start(view, realm, parameters)?,
         "stranded" => source_only_users::start(view, realm, parameters)?,
-        _ => security_findings::start(realm),
+        _ => security_findings::start(view, realm, lists)?,
     };
     Ok(RunningReport::new(realm, caller, permission, columns, step, parameters.get("after")))
 }

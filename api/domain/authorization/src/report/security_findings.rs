@@ -2,24 +2,24 @@
 //! remedy.
 
 use raft_store_core::{AbortError, DAY_MS, Read as _, StoredRecord, Timestamp, View};
-use url::{Host, Url};
+use woad_identity::clients::cedar_policies::PolicySets;
+use woad_identity::clients::client::registration::ClientOwners;
 use woad_identity::clients::client::{
-    Client, Clients, GrantType, find_undefined_access_role, has_unknown_role_audience,
+    Client, Clients, LONG_TOKEN_SECONDS, find_undefined_access_role, has_unknown_role_audience,
 };
+use woad_identity::listing::{ListField, RealmLists};
 use woad_identity::realms::realm::{Realm, Realms};
 use woad_identity::tokens::keys::SigningAlg;
-use woad_identity::tokens::scope::system::ScopePrivilege;
 use woad_identity::tokens::scope_policy::RealmPolicies;
 use woad_identity::tokens::token::JwtProfile;
 use woad_identity::users::identity_source;
 use woad_identity::users::user::Users;
-use woad_identity::{RealmId, RecordKey as _, access, unchecked};
+use woad_identity::{ClientId, RealmId, RecordKey as _, unchecked};
 
-use super::table::{ReportColumns, ReportRow, ReportStep, scan_records, scan_users};
+use super::candidates::{self, Candidates, MAX_CANDIDATES};
+use super::table::{ReportColumns, ReportRow, ReportStep, scan_users};
 use crate::policy::list_ineffective_policies;
 
-/// The maximum access token lifetime that the WLCG profile allows, in seconds.
-const LONG_TOKEN_SECONDS: u32 = 6 * 3600;
 const OLD_SECRET_MS: u64 = 730 * DAY_MS;
 /// The cursor prefix once all clients have been scanned. A client cursor is base64url, which has no dot.
 const USERS_CURSOR: &str = "users.";
@@ -104,44 +104,15 @@ fn finding_rows(id: Option<&str>, name: &str, checks: &[(&str, bool)]) -> Vec<Re
     .collect()
 }
 
-/// Returns whether authorization codes sent to this URI would cross a network unencrypted.
-fn is_plain_http(uri: &str) -> bool {
-    Url::parse(uri).is_ok_and(|url| {
-        let is_local = match url.host() {
-            Some(Host::Ipv4(address)) => address.is_loopback(),
-            Some(Host::Ipv6(address)) => address.is_loopback(),
-            host => host == Some(Host::Domain("localhost")),
-        };
-        url.scheme() == "http" && !is_local
-    })
+/// Returns whether access tokens live too long. A `client_lifetime` of zero selects the realm's default.
+fn has_long_tokens(realm: &Realm, client_lifetime: u32) -> bool {
+    let lifetime = if client_lifetime == 0 { realm.access_token_seconds } else { client_lifetime };
+    lifetime.min(realm.max_access_token_seconds) > LONG_TOKEN_SECONDS
 }
 
-fn check_client(client: &Client, realm: &Realm, now: Timestamp) -> Result<[(&'static str, bool); 6], AbortError> {
-    let has_secret = client.auth_method()?.needs_secret() && client.saml.is_none();
-    let client_lifetime = client.access_token_validity_seconds;
-    let lifetime = if client_lifetime == 0 { realm.access_token_seconds } else { client_lifetime }
-        .min(realm.max_access_token_seconds);
-    let is_privileged =
-        client.scope.split_whitespace().any(|scope| ScopePrivilege::from_scope(scope) == ScopePrivilege::RealmWrite);
-    Ok([
-        ("password-grant", client.allows_grant(GrantType::Password)),
-        // Public clients always require PKCE.
-        (
-            "no-pkce",
-            has_secret && client.allows_grant(GrantType::AuthorizationCode) && client.code_challenge_method == 0,
-        ),
-        ("plain-http", client.redirect_uris.iter().any(|uri| is_plain_http(uri))),
-        ("long-tokens", lifetime > LONG_TOKEN_SECONDS),
-        (
-            "old-secret",
-            has_secret
-                && client
-                    .old_secret(now)
-                    .or(client.secrets.first())
-                    .is_some_and(|secret| secret.created_ms + OLD_SECRET_MS < now.0),
-        ),
-        ("power-by-secret", has_secret && is_privileged && client.allows_grant(GrantType::ClientCredentials)),
-    ])
+fn has_old_secret(client: &Client, now: Timestamp) -> Result<bool, AbortError> {
+    let secret = client.old_secret(now).or(client.secrets.first());
+    Ok(client.uses_shared_secret()? && secret.is_some_and(|secret| secret.created_ms + OLD_SECRET_MS < now.0))
 }
 
 /// Returns whether a client that users control gets a scope for itself that their policies and status do not limit.
@@ -184,15 +155,13 @@ fn client_rows(view: &View<'_>, realm: &Realm, client: &StoredRecord<Clients>) -
     if !client.row.active {
         return Ok(Vec::new());
     }
-    let mut checks = check_client(&client.row, realm, view.now())?.to_vec();
+    let mut checks = client.row.check_weak_settings()?.to_vec();
+    checks.push(("long-tokens", has_long_tokens(realm, client.row.access_token_validity_seconds)));
+    checks.push(("old-secret", has_old_secret(&client.row, view.now())?));
     checks.push(("owner-exempt", is_exempt_from_owners(view, client)?));
-    let has_users = client.row.saml.is_none()
-        && client.row.grant_types.len() > usize::from(client.row.allows_grant(GrantType::ClientCredentials));
-    checks.push(("all-roles", has_users && client.row.has_all_role_audiences()));
     let default_profile = realm.default_profile()?;
     let profile = JwtProfile::choose(&client.row.scopes()?, default_profile);
     checks.push(("wlcg-algorithm", profile != default_profile && is_rejected_by_storm(realm, profile)?));
-    checks.push(("unverified-sector", access::has_unverified_sector(&client.row)));
     let id = client.client_id().as_str();
     let mut rows = finding_rows(Some(id), &client.row.client_name, &checks);
     let is_unresolved = has_unknown_role_audience(view, client.realm_id(), &client.row.role_audiences)?;
@@ -224,9 +193,34 @@ fn user_rows(
     Ok(finding_rows(None, &row.user_name, &[("local-password", is_weak)]))
 }
 
-pub(super) fn start(realm: &RealmId) -> (ReportColumns, ReportStep) {
+/// Finds the clients for which [`client_rows`] may have a finding.
+fn find_candidates(
+    view: &View<'_>,
+    realm: &RealmId,
+    lists: Option<&RealmLists>,
+) -> Result<Candidates<ClientId>, AbortError> {
+    let cutoff_ms = view.now().0.saturating_sub(OLD_SECRET_MS).max(1);
+    let Some(mut ids) = candidates::clients_before(lists, ListField::SecretCreated, cutoff_ms) else { return Ok(None) };
+    let owners = view.scan::<ClientOwners>(realm, None, MAX_CANDIDATES)?;
+    let policy_sets = view.scan::<PolicySets>(realm, None, MAX_CANDIDATES)?;
+    if owners.len() + policy_sets.len() >= MAX_CANDIDATES
+        || view.get::<Realms>(realm)?.is_some_and(|stored| has_long_tokens(&stored.row, 0))
+    {
+        return Ok(None);
+    }
+    ids.extend(owners.into_iter().map(|owner| owner.key.1));
+    ids.extend(policy_sets.into_iter().map(|set| set.key.1));
+    Ok(Some(ids))
+}
+
+pub(super) fn start(
+    view: &View<'_>,
+    realm: &RealmId,
+    lists: Option<&RealmLists>,
+) -> Result<(ReportColumns, ReportStep), AbortError> {
+    let ids = find_candidates(view, realm, lists)?;
     let mut clients =
-        scan_records::<Clients>(realm.clone(), |view, realm, client| client_rows(view, &realm.row, &client));
+        candidates::scan_clients(realm, ids, |view, realm, client| client_rows(view, &realm.row, &client));
     let mut users = scan_users(|view, _, user| user_rows(view, &user));
     let step: ReportStep = Box::new(move |view, realm, table| {
         if table.next.is_none() {
@@ -244,5 +238,5 @@ pub(super) fn start(realm: &RealmId) -> (ReportColumns, ReportStep) {
         table.next = Some(USERS_CURSOR.to_owned());
         Ok(identity_source::list(view, &realm.key)?.iter().any(|source| source.row.forbids_local_passwords()))
     });
-    (&["client_id", "name", "code", "finding", "cure"], step)
+    Ok((&["client_id", "name", "code", "finding", "cure"], step))
 }

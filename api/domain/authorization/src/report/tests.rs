@@ -178,6 +178,7 @@ fn the_weak_report_lists_open_parents_exempt_clients_and_local_passwords_across_
             break;
         }
     }
+    assert_eq!(fixture.report("weak", &[]).rows.len(), rows.len());
     rows.retain(|row| !row.ends_with("no-second-factor"));
     rows.sort();
     assert_eq!(rows, ["mira local-password", "scope policy 2 parents-open", "wiki owner-exempt"]);
@@ -200,6 +201,22 @@ fn the_weak_report_lists_a_registered_client_outside_its_pairwise_sector() {
     let mut rows = cells(&fixture.report("weak", &[]), &["client_id", "code"]);
     rows.retain(|row| row.ends_with("sector"));
     assert_eq!(rows, ["poll unverified-sector"]);
+}
+
+#[test]
+fn the_unused_report_reads_only_accounts_that_are_old_enough() {
+    let fixture = Fixture::new();
+    fixture.advance_time(DAY * 200);
+    fixture.create_users(60);
+    let lists = fixture.lists();
+    let parameters = ReportParameters::default();
+    let mut report = fixture
+        .read(|view| start_with_lists(view, &vo(), "unused-accounts", &parameters, Some(&lists), &root()))
+        .unwrap();
+    assert!(!fixture.read(|view| report.step(view, usize::MAX)).unwrap());
+    assert_eq!(report.into_table().rows.len(), 5);
+    fixture.advance_time(DAY * 200);
+    assert_eq!(fixture.report("unused-accounts", &[]).rows.len(), 65);
 }
 
 const ROLES: [&str; 3] = ["wiki/reader", "wiki/editor", "staff"];

@@ -3,13 +3,15 @@
 use std::collections::BTreeMap;
 
 use raft_store_core::{DAY_MS, Read as _, View};
-use woad_identity::clients::client::{self, Clients};
+use woad_identity::clients::client;
 use woad_identity::events::stats::{self, ClientStats, DailyStats};
 use woad_identity::lifecycle::last_use::{self, TimestampKey};
+use woad_identity::listing::{ListField, RealmLists};
 use woad_identity::{ClientId, unchecked};
 
+use super::candidates;
 use super::parameters::ReportParameters;
-use super::table::{ReportColumns, ReportStep, scan_records, scan_users, user_cells};
+use super::table::{ReportColumns, ReportStep, user_cells};
 use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::time::{format_day, format_timestamp};
 
@@ -104,9 +106,10 @@ fn unused_since(view: &View<'_>, parameters: &ReportParameters) -> Result<u64, A
 pub(super) fn start_unused_accounts(
     view: &View<'_>,
     parameters: &ReportParameters,
+    lists: Option<&RealmLists>,
 ) -> AuthorizationResult<(ReportColumns, ReportStep)> {
     let since = unused_since(view, parameters)?;
-    let step = scan_users(move |view, realm, user| {
+    let step = candidates::scan_users(candidates::users_created_before(lists, since), move |view, realm, user| {
         let uses = [
             unchecked::user::last_login(view, &realm.key, user.key.1)?,
             last_use::get(view, &realm.key, TimestampKey::Used(user.key.1))?,
@@ -126,9 +129,11 @@ pub(super) fn start_unused_clients(
     view: &View<'_>,
     realm: &woad_identity::RealmId,
     parameters: &ReportParameters,
+    lists: Option<&RealmLists>,
 ) -> AuthorizationResult<(ReportColumns, ReportStep)> {
     let since = unused_since(view, parameters)?;
-    let step = scan_records::<Clients>(realm.clone(), move |_, _, client| {
+    let ids = candidates::clients_before(lists, ListField::IdleSince, since);
+    let step = candidates::scan_clients(realm, ids, move |_, _, client| {
         let id = client.key.1.to_string();
         let row = client.row;
         let is_unused = row.active && row.last_used_ms.max(row.created_ms) < since;

@@ -131,3 +131,20 @@ pub fn list_proposals(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Auth
     }
     Ok(proposal_views)
 }
+
+/// Returns the definitions of those of the named roles that exist.
+pub fn list_named(
+    view: &View<'_>,
+    realm: &RealmId,
+    names: &[RoleName],
+    caller: &Caller,
+) -> AuthorizationResult<Vec<ApplicationRoleView>> {
+    find::authorize(view, realm, caller, Permission::ReadRealm)?;
+    let mut roles = Vec::new();
+    for siblings in names.chunk_by(|left, right| left.application() == right.application()) {
+        let wanted: Vec<String> = siblings.iter().map(ToString::to_string).collect();
+        let defined = list(view, realm, siblings.first().map(RoleName::application), caller)?;
+        roles.extend(defined.into_iter().filter(|definition| wanted.contains(&definition.role)));
+    }
+    Ok(roles)
+}

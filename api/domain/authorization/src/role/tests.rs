@@ -15,7 +15,9 @@ use woad_test_realm::cheap_password_hash;
 
 use super::*;
 use crate::sweep::SweepCursor;
-use crate::testing::{self, ADA, BEN, DENIED, Fixture, HELEN, MIRA, UNLIMITED, assert_rejected, hour, root, vo};
+use crate::testing::{
+    self, ADA, BEN, DENIED, Fixture, HELEN, MIRA, UNLIMITED, assert_rejected, hour, role_name, root, vo,
+};
 
 #[test]
 fn role_is_held_directly_by_group_or_by_inclusion_and_only_while_valid() {
@@ -147,7 +149,7 @@ fn role_that_needs_approval_always_requires_two_administrators() {
     let fixture = Fixture::new();
     let ada = fixture.caller("ada");
     let olaf = fixture.caller("olaf");
-    let owner = testing::role_name("wiki/owner");
+    let owner = role_name("wiki/owner");
     fixture.define_role_needing_approval("wiki/owner", &ada).unwrap();
     let propose = |holder| fixture.run(|tx| grant(tx, &vo(), &owner, holder, UNLIMITED, &ada));
     let approve_as = |user, by| fixture.run(|tx| approve(tx, &vo(), &owner, User(user), None, by));
@@ -176,7 +178,7 @@ fn an_administrator_cannot_extend_their_own_application_role() {
     let fixture = Fixture::new();
     fixture.define_role("wiki/editor", &[]);
     let grant_until = |hours, caller_name: &str| {
-        let role = testing::role_name("wiki/editor");
+        let role = role_name("wiki/editor");
         let caller = fixture.caller(caller_name);
         fixture.run(|tx| {
             grant(tx, &vo(), &role, User(ADA), MembershipPeriod { starts_ms: 0, expires_ms: hour(hours) }, &caller)
@@ -196,4 +198,27 @@ fn only_an_operator_deletes_a_client_whose_roles_need_approval() {
     };
     assert_rejected(delete(fixture.caller("ada")), DENIED);
     delete(root()).unwrap();
+}
+
+#[test]
+fn roles_are_paged_and_searched_in_memory() {
+    let fixture = Fixture::new();
+    for role in ["wiki/reader", "wiki/editor", "batch/editor", "staff"] {
+        fixture.define_role(role, &[]);
+    }
+    let lists = fixture.lists();
+    assert_eq!(lists.list_roles(1..3), (vec![role_name("batch/editor"), role_name("wiki/editor")], 4));
+    for (text, expected) in [
+        ("", "staff batch/editor"),
+        ("EDIT", "batch/editor wiki/editor"),
+        ("Wiki: read", "wiki/reader"),
+        ("wiki/editor", "wiki/editor"),
+        ("batch reader", ""),
+    ] {
+        assert_eq!(
+            lists.search_roles(text, 2),
+            expected.split_whitespace().map(role_name).collect::<Vec<_>>(),
+            "{text}"
+        );
+    }
 }

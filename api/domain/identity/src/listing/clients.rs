@@ -59,8 +59,8 @@ pub struct ClientListPage {
 }
 
 /// Returns the ID of a client's row.
-pub(super) fn resource_id(id: &ClientId) -> ResourceId {
-    digest(&SHA256, id.as_str().as_bytes()).as_ref().first_chunk().copied().unwrap_or_default()
+pub(super) fn resource_id(id: &str) -> ResourceId {
+    digest(&SHA256, id.as_bytes()).as_ref().first_chunk().copied().unwrap_or_default()
 }
 
 /// Returns the text by which a client is sorted and searched. The exact ID at its end makes it unique.
@@ -86,6 +86,11 @@ pub(super) fn encode_row(StoredRecord { key: (_, id), row, .. }: &StoredRecord<C
         }
     }
     out.push_bytes(ListField::IdleSince, &encode_timestamp(row.last_used_ms.max(row.created_ms)));
+    let secret_created_ms =
+        if row.needs_security_check() { Some(0) } else { row.secrets.iter().map(|secret| secret.created_ms).min() };
+    if let Some(ms) = secret_created_ms.filter(|_| row.active) {
+        out.push_bytes(ListField::SecretCreated, &encode_timestamp(ms));
+    }
     out.0
 }
 
@@ -179,7 +184,7 @@ mod tests {
                 ..Client::default()
             };
             let stored = StoredRecord::<Clients>::uncommitted((vo(), id(&format!("C{number:04}"))), client);
-            (resource_id(&stored.key.1), Some(encode_row(&stored)))
+            (resource_id(stored.key.1.as_str()), Some(encode_row(&stored)))
         };
         let mut clients = ResourceList::default();
         clients.apply_changes(&(0..1500).map(row).collect(), &[&[ListField::DisplayName], &[ListField::IdleSince]]);

@@ -24,7 +24,7 @@ pub enum ListField {
     FamilyNameKey,
     /// The user name, folded. Every user has one, and it is unique.
     UserName,
-    /// A user's display name, a group's leaf name or a client's name and ID, folded.
+    /// A user's display name, a group's leaf name, a role's name or a client's name and ID, folded.
     DisplayName,
     /// The formatted full name, folded.
     FormattedName,
@@ -48,7 +48,7 @@ pub enum ListField {
     Authority,
     /// A label, exactly as it was given.
     Label,
-    /// The leaf name of a group, exactly as it was given.
+    /// The leaf name of a group or role, exactly as it was given.
     LeafName,
     /// The ID of a group's parent.
     Parent,
@@ -60,6 +60,9 @@ pub enum ListField {
     ClientFlag,
     /// The time of a client's last use or else its creation, encoded by [`encode_timestamp`].
     IdleSince,
+    /// The creation time of an active client's oldest secret, encoded by [`encode_timestamp`]. Zero if the client's
+    /// settings need a security check regardless of that.
+    SecretCreated,
     /// A copy without accents of each searchable value that has any, so that search hints find the row.
     Unaccented,
 }
@@ -76,7 +79,7 @@ impl ListField {
         Self::CertificateSubject,
     ];
 
-    const ALL: [Self; 22] = [
+    const ALL: [Self; 23] = [
         Self::UserNameKey,
         Self::FamilyNameKey,
         Self::UserName,
@@ -98,6 +101,7 @@ impl ListField {
         Self::Url,
         Self::ClientFlag,
         Self::IdleSince,
+        Self::SecretCreated,
         Self::Unaccented,
     ];
 }

@@ -1,6 +1,7 @@
 //! A sorted index of the full names of a realm's groups.
 
 use std::collections::BTreeMap;
+use std::sync::OnceLock;
 
 use memchr::memmem::Finder;
 
@@ -8,7 +9,7 @@ use super::ResourceId;
 use super::collation::{dictionary_key, remove_accents};
 use super::fields::{ListField, RowFields};
 use super::list::ResourceList;
-use super::slots::{RowSelection, Slot};
+use super::slots::Slot;
 use crate::users::group::MAX_DEPTH;
 
 /// Terminates each name. This byte never occurs in UTF-8, so no match can span two names.
@@ -21,6 +22,8 @@ pub(super) struct GroupNameIndex {
     /// The offset in `text` at which each name ends.
     end_offsets: Vec<usize>,
     text: Vec<u8>,
+    /// The positions of the direct children, by the full name of their parent. Built on first use.
+    children: OnceLock<BTreeMap<Vec<u8>, Vec<usize>>>,
 }
 
 impl GroupNameIndex {
@@ -62,18 +65,30 @@ impl GroupNameIndex {
         names
     }
 
-    /// Returns the groups whose full names contain `text`.
-    pub(super) fn find_containing(&self, text: &[u8]) -> RowSelection {
-        let finder = Finder::new(text);
-        let mut found = RowSelection::default();
-        let mut from = 0;
-        while let Some(position) = self.text.get(from..).and_then(|rest| finder.find(rest)) {
-            let index = self.end_offsets.partition_point(|end| *end <= from + position);
-            let (Some(slot), Some(end)) = (self.slots.get(index), self.end_offsets.get(index)) else { break };
-            found.insert(*slot);
-            from = *end;
-        }
-        found
+    /// Iterates in order over the groups whose full names contain the finder's text.
+    pub(super) fn find_containing(&self, finder: &Finder<'static>) -> impl Iterator<Item = Slot> {
+        let mut from: usize = 0;
+        std::iter::from_fn(move || {
+            let offset = from + finder.find(self.text.get(from..)?)?;
+            let position = self.end_offsets.partition_point(|end| *end <= offset);
+            from = *self.end_offsets.get(position)?;
+            self.slot(position)
+        })
+    }
+
+    /// Returns the positions of a group's direct children, in dictionary order. `parent` is the group's name followed
+    /// by `/`, or empty for top-level groups.
+    pub(super) fn children(&self, parent: &[u8]) -> &[usize] {
+        let by_parent = self.children.get_or_init(|| {
+            let mut by_parent: BTreeMap<Vec<u8>, Vec<usize>> = BTreeMap::new();
+            for position in self.in_dictionary_order(0..self.slots.len()) {
+                let name = self.name(position).unwrap_or_default();
+                let prefix = memchr::memrchr(b'/', name).and_then(|slash| name.get(..=slash)).unwrap_or_default();
+                by_parent.entry(prefix.to_vec()).or_default().push(position);
+            }
+            by_parent
+        });
+        by_parent.get(parent).map(Vec::as_slice).unwrap_or_default()
     }
 
     /// Returns the folded full name at this position.
@@ -103,7 +118,7 @@ impl GroupNameIndex {
     }
 
     /// Iterates over the groups' slots in order of full name.
-    pub(super) fn slots(&self) -> impl Iterator<Item = Slot> {
+    pub(super) fn slots(&self) -> impl ExactSizeIterator<Item = Slot> {
         self.slots.iter().copied()
     }
 }

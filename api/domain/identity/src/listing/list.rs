@@ -121,6 +121,14 @@ impl ResourceList {
             .map_or(0, |order| order.count_before(Some(&encode_timestamp(ms)), [0; 16], KeyInclusion::Exclusive))
     }
 
+    /// Returns the rows whose time in this field is before `ms`, or `None` if there are more than `limit`.
+    #[must_use]
+    pub fn list_earlier(&self, field: ListField, ms: u64, limit: usize) -> Option<Vec<(ResourceId, RowFields<'_>)>> {
+        let count = self.count_earlier(field, ms);
+        let Some(order) = self.sorted_by(field) else { return self.is_empty().then(Vec::new) };
+        (count <= limit).then(|| order.rows(0..count).collect())
+    }
+
     /// Returns the row of a user or group.
     #[must_use]
     pub fn get(&self, id: &ResourceId) -> Option<RowFields<'_>> {
@@ -162,12 +170,17 @@ impl ResourceList {
     pub fn select_at_most(&self, name: &[u8], filter: &RowFilter<'_>, limit: usize) -> Option<RowSelection> {
         let cached = self.search_cache.get(name);
         let hints = self.rows.prioritize_hints(&filter.hints);
-        let mut chunks = self.rows.candidates(&hints);
+        let mut chunks: Vec<ChunkBitSet> = Vec::with_capacity(self.rows.chunk_views().len());
         let mut scanned = 0;
         let mut count = 0;
         let mut done = 0;
-        for (chunk, matched) in self.rows.chunk_views().zip(&mut chunks) {
-            if let Some(cached) = cached.as_ref().and_then(|cached| cached.matches_in(done, chunk)) {
+        for (index, chunk) in self.rows.chunk_views().enumerate() {
+            if index == chunks.len() {
+                chunks.extend(self.rows.candidates(&hints, index));
+            }
+            done = index + 1;
+            let Some(matched) = chunks.get_mut(index).filter(|matched| !matched.is_empty()) else { continue };
+            if let Some(cached) = cached.as_ref().and_then(|cached| cached.matches_in(index, chunk)) {
                 *matched = cached;
             } else {
                 scanned += matched.len();
@@ -179,7 +192,6 @@ impl ResourceList {
                 }
             }
             count += matched.len();
-            done += 1;
             if count > limit {
                 break;
             }
@@ -204,12 +216,13 @@ impl ResourceList {
         backward: bool,
     ) -> Vec<ResourceId> {
         let hints = self.rows.prioritize_hints(&filter.hints);
-        let mut candidates: Vec<Option<ChunkBitSet>> = vec![None; self.rows.chunk_views().len()];
+        // Boxed, because a page usually touches few of the chunks.
+        let mut candidates: Vec<Option<Box<ChunkBitSet>>> = vec![None; self.rows.chunk_views().len()];
         let matching_id = |slot: Slot| {
             let (chunk, row_index) = split_slot(slot);
             let rows = self.rows.chunk_view(chunk)?;
             let may_match =
-                candidates.get_mut(chunk)?.get_or_insert_with(|| rows.candidates(&hints)).contains(row_index);
+                candidates.get_mut(chunk)?.get_or_insert_with(|| Box::new(rows.candidates(&hints))).contains(row_index);
             let (id, row) = self.rows.get(slot).filter(|_| may_match)?;
             (filter.predicate)(row).then_some(id)
         };

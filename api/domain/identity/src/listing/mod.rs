@@ -11,6 +11,7 @@ mod fields;
 mod full_names;
 mod list;
 mod ngram_filter;
+mod roles;
 mod rows;
 mod search;
 mod search_cache;
@@ -63,6 +64,8 @@ pub struct RealmLists {
     pub groups: ResourceList,
     /// The realm's clients; see [`clients::ClientListQuery`].
     pub clients: ResourceList,
+    /// The names of the application roles, in one row for each client that has any and one for the realm.
+    pub roles: ResourceList,
     /// The number of users who have a second factor.
     pub users_with_factor: usize,
 }

@@ -19,8 +19,10 @@ const BUCKETS: usize = 512;
 const BUCKETS_PER_VALUE: u8 = 4;
 /// The maximum number of buckets computed for a search text.
 const MAX_TEXT_BUCKETS: usize = 50;
-/// The maximum number of buckets that are checked. Checking more excludes no further rows.
-const MAX_CHECKED_BUCKETS: usize = 4;
+/// The number of buckets that are checked in every chunk.
+const FIRST_PASS_BUCKETS: usize = 4;
+/// The maximum number of buckets that are checked in a chunk that still has candidates.
+const MAX_CHECKED_BUCKETS: usize = 16;
 
 /// The buckets that matching rows must be in.
 #[derive(Clone, Debug, Default)]
@@ -117,6 +119,7 @@ fn for_each_bucket(row: RowFields<'_>, mut f: impl FnMut(usize)) {
             | ListField::EndTime
             | ListField::ClientId
             | ListField::IdleSince
+            | ListField::SecretCreated
             | ListField::LeafName
             | ListField::Parent => {
                 continue;
@@ -167,10 +170,20 @@ impl ChunkSignature {
         Self::add(sets, row_index, row);
     }
 
-    /// Returns the rows that are in all the hinted buckets, or `None` if the signature is not built or there are no
+    /// Removes the rows that are not in the hinted buckets that [`Self::candidates`] has not checked.
+    pub(super) fn narrow(&self, rows: &mut ChunkBitSet, hints: &SearchHints) {
+        for set in hints.buckets.iter().skip(FIRST_PASS_BUCKETS).filter_map(|bucket| self.0.get(*bucket)) {
+            if rows.is_empty() {
+                break;
+            }
+            rows.retain(set);
+        }
+    }
+
+    /// Returns the rows that are in the first hinted buckets, or `None` if the signature is not built or there are no
     /// such hints.
     pub(super) fn candidates(&self, hints: &SearchHints) -> Option<ChunkBitSet> {
-        let mut sets = hints.buckets.iter().filter_map(|bucket| self.0.get(*bucket));
+        let mut sets = hints.buckets.iter().take(FIRST_PASS_BUCKETS).filter_map(|bucket| self.0.get(*bucket));
         let mut intersection = *sets.next()?;
         // No early exit, so that the processor fetches all sets from memory in parallel.
         for set in sets {

@@ -8,6 +8,9 @@ use super::fields::RowFields;
 use super::ngram_filter::{ChunkSignature, SearchHints};
 use super::slots::{CHUNK_SIZE, ChunkBitSet, Slot, split_slot};
 
+/// The number of signatures that a search reads at a time. One that stops early needs only the first batch.
+const CHUNKS_PER_BATCH: usize = 64;
+
 /// The rows of one range of slots.
 #[derive(Clone, Debug, Default)]
 struct RowChunk {
@@ -125,8 +128,9 @@ impl<'a> ChunkView<'a> {
         rows
     }
 
-    /// Keeps in `rows` only those that contain the search text, if that text is too short to have n-gram buckets.
+    /// Applies the hints that [`RowStore::candidates`] leaves out.
     pub(super) fn narrow(self, rows: &mut ChunkBitSet, hints: &SearchHints) {
+        self.chunk.signature.narrow(rows, hints);
         hints.narrow(rows, &self.chunk.data.bytes, &self.chunk.data.end_offsets);
     }
 
@@ -160,10 +164,10 @@ impl RowStore {
         self.chunks.iter().map(ChunkView::new)
     }
 
-    /// Returns, for each chunk, the slots whose rows may match according to its signature. Nothing else is read in
-    /// between, so that the processor fetches the signatures of several chunks from memory in parallel.
-    pub(super) fn candidates(&self, hints: &SearchHints) -> Vec<ChunkBitSet> {
-        self.chunks.iter().map(|indexed| indexed.candidates(hints)).collect()
+    /// Returns the slots whose rows may match, for a batch of chunks that begins at `first`. Only signatures are read,
+    /// so that the processor fetches those of several chunks from memory in parallel.
+    pub(super) fn candidates(&self, hints: &SearchHints, first: usize) -> impl Iterator<Item = ChunkBitSet> {
+        self.chunks.iter().skip(first).take(CHUNKS_PER_BATCH).map(move |indexed| indexed.candidates(hints))
     }
 
     pub(super) fn chunk_view(&self, chunk_index: usize) -> Option<ChunkView<'_>> {

@@ -191,10 +191,14 @@ impl RealmLists {
     /// Returns the users with an authority, active or not, sorted by user name.
     #[must_use]
     pub fn users_with_authority(&self, authority: Authority, positions: Range<usize>) -> SearchResults {
-        let expected = [authority as u8];
-        let predicate = |row: RowFields<'_>| row.values(ListField::Authority).any(|granted| granted == expected);
-        let filter = RowFilter::new(&predicate).with_exact_value(ListField::Authority, &expected);
-        self.page_by_user_name(&self.users.select(&[b"authority ", &expected[..]].concat(), &filter), positions)
+        let Some(order) = self.users.sorted_by(ListField::Authority) else { return SearchResults::default() };
+        // Users without an authority sort last.
+        let holders = order.rows(0..order.count_before(None, [0; 16], KeyInclusion::Exclusive));
+        let ids: Vec<ResourceId> = holders
+            .filter(|(_, row)| row.values(ListField::Authority).any(|granted| granted == [authority as u8]))
+            .map(|(id, _)| id)
+            .collect();
+        self.page_by_user_name(&self.users.select_ids(ids.iter()), positions)
     }
 
     /// Searches the users in `ids`, which may be in any order, for text in their "given family" name, user name or
@@ -237,9 +241,25 @@ impl RealmLists {
         self.search_group_index(self.groups.full_names(), text, positions)
     }
 
+    /// Returns the first `limit` groups whose full name contains the text, without counting the others. If there are
+    /// none, matches IDs like [`search_groups`](Self::search_groups).
+    #[must_use]
+    pub fn suggest_groups(&self, text: &str, limit: usize) -> Vec<ResourceId> {
+        let matcher = TextMatcher::new(&fold_accents(text));
+        let slots = self.groups.unaccented_names().find_containing(&matcher.finder);
+        let ids: Vec<ResourceId> = slots.filter_map(|slot| self.groups.id(slot)).take(limit).collect();
+        if ids.is_empty() { self.search_groups(text, 0..limit).ids } else { ids }
+    }
+
     fn search_group_index(&self, names: &GroupNameIndex, text: &str, positions: Range<usize>) -> SearchResults {
+        if text.is_empty() {
+            return self.page_of_groups(names, 0..names.slots().len(), positions);
+        }
         let text = TextMatcher::new(text);
-        let mut selection = names.find_containing(text.folded.as_bytes());
+        let mut selection = RowSelection::default();
+        for slot in names.find_containing(&text.finder) {
+            selection.insert(slot);
+        }
         text.add_id_prefix_matches(&self.groups, &mut selection);
         self.page_by_full_name(names, &selection, positions)
     }

@@ -77,7 +77,7 @@ impl RowSelection {
     /// Returns the number of selected rows.
     #[must_use]
     pub fn len(&self) -> usize {
-        self.chunks.iter().map(ChunkBitSet::len).sum()
+        self.chunks.iter().filter(|set| !set.is_empty()).map(ChunkBitSet::len).sum()
     }
 
     /// Returns whether no row is selected.
@@ -109,9 +109,9 @@ impl RowSelection {
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = Slot> {
-        let chunk_slots = |(chunk, set): (usize, &ChunkBitSet)| {
-            set.iter().map(move |offset| chunk * CHUNK_SIZE + offset).collect::<Vec<_>>()
-        };
-        self.chunks.iter().enumerate().flat_map(chunk_slots).filter_map(|slot| Slot::try_from(slot).ok())
+        let occupied = self.chunks.iter().copied().enumerate().filter(|(_, set)| !set.is_empty());
+        occupied
+            .flat_map(|(chunk, set)| set.iter().map(move |offset| chunk * CHUNK_SIZE + offset))
+            .filter_map(|slot| Slot::try_from(slot).ok())
     }
 }

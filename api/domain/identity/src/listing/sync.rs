@@ -7,11 +7,12 @@ use raft_store_core::{AbortError, Key, Read, Revision, StoredRecord, Table, View
 use super::fields::{ListField, RowEncoder};
 use super::list::ResourceList;
 use super::sort_index::SortFields;
-use super::{RealmLists, ResourceId, RowChanges, clients};
+use super::{RealmLists, ResourceId, RowChanges, clients, roles};
 use crate::access::ReadAccess;
 use crate::authentication::factor::SecondFactors;
 use crate::clients::client::Clients;
 use crate::ids::RealmId;
+use crate::users::app_role::RoleCatalogues;
 use crate::users::group::Groups;
 use crate::users::user::Users;
 
@@ -30,6 +31,7 @@ pub(super) const USER_SORT_ORDERS: &[SortFields] = &[
     &[ListField::EndTime],
     &[ListField::UserNameKey],
     &[ListField::FamilyNameKey],
+    &[ListField::Authority],
 ];
 
 /// A table whose records are listed.
@@ -64,12 +66,23 @@ impl ListedTable for Groups {
 }
 
 impl ListedTable for Clients {
-    const SORT_ORDERS: &'static [SortFields] = &[&[ListField::DisplayName], &[ListField::IdleSince]];
+    const SORT_ORDERS: &'static [SortFields] =
+        &[&[ListField::DisplayName], &[ListField::IdleSince], &[ListField::SecretCreated]];
     fn split_key((realm, id): &Self::Key) -> (&RealmId, ResourceId) {
-        (realm, clients::resource_id(id))
+        (realm, clients::resource_id(id.as_str()))
     }
     fn encode_row(stored: &StoredRecord<Self>) -> Option<Vec<u8>> {
         Some(clients::encode_row(stored))
+    }
+}
+
+impl ListedTable for RoleCatalogues {
+    const SORT_ORDERS: &'static [SortFields] = &[&[ListField::ClientId]];
+    fn split_key((realm, application): &Self::Key) -> (&RealmId, ResourceId) {
+        (realm, clients::resource_id(application))
+    }
+    fn encode_row(stored: &StoredRecord<Self>) -> Option<Vec<u8>> {
+        Some(roles::encode_row(stored))
     }
 }
 
@@ -189,6 +202,7 @@ pub struct ListCache {
     users: TableSync<Users>,
     groups: TableSync<Groups>,
     clients: TableSync<Clients>,
+    roles: TableSync<RoleCatalogues>,
     factors: TableSync<SecondFactors>,
 }
 
@@ -202,11 +216,13 @@ impl ListCache {
         self.users.sync(view)?;
         self.groups.sync(view)?;
         self.clients.sync(view)?;
+        self.roles.sync(view)?;
         self.factors.sync(view)?;
         let users = self.users.load_step(view, count)?;
         let clients = self.clients.load_step(view, count)?;
+        let roles = self.roles.load_step(view, count)?;
         let factors = self.factors.load_step(view, count)?;
-        Ok(self.groups.load_step(view, count)? && users && clients && factors)
+        Ok(self.groups.load_step(view, count)? && users && clients && roles && factors)
     }
 
     /// Returns the totals of each realm that has users.
@@ -228,6 +244,7 @@ impl ListCache {
         let groups = self.groups.realms.get(realm).cloned().unwrap_or_default();
         let clients = self.clients.realms.get(realm).cloned().unwrap_or_default();
         let users_with_factor = self.factors.realms.get(realm).map_or(0, ResourceList::len);
-        RealmLists { users, groups, clients, users_with_factor }
+        let roles = self.roles.realms.get(realm).cloned().unwrap_or_default();
+        RealmLists { users, groups, clients, roles, users_with_factor }
     }
 }

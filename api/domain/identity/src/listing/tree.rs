@@ -1,7 +1,6 @@
 //! Queries over the group tree. A group's descendants are contiguous in the order of full names.
 
 use std::collections::BTreeSet;
-use std::iter;
 use std::ops::Range;
 
 use super::full_names::{GroupNameIndex, folded_full_name};
@@ -16,25 +15,6 @@ impl GroupNameIndex {
     fn descendants(&self, name: &[u8]) -> Range<usize> {
         self.lower_bound(&[name, b"/"].concat())..self.lower_bound(&[name, AFTER_SLASH].concat())
     }
-
-    /// Iterates over the positions of a group's direct children. `parent` is the group's name followed by `/`, or empty
-    /// for top-level groups.
-    fn children(&self, parent: &[u8]) -> impl Iterator<Item = usize> {
-        let mut next = self.lower_bound(parent);
-        iter::from_fn(move || {
-            loop {
-                let position = next;
-                let leaf = self.name(next)?.strip_prefix(parent)?;
-                let Some(slash) = leaf.iter().position(|byte| *byte == b'/') else {
-                    next += 1;
-                    return Some(position);
-                };
-                // Skip all deeper groups in one step.
-                let (child, _) = leaf.split_at(slash);
-                next = self.lower_bound(&[parent, child, AFTER_SLASH].concat());
-            }
-        })
-    }
 }
 
 impl RealmLists {
@@ -47,16 +27,15 @@ impl RealmLists {
         };
         let Some(parent) = parent else { return SearchResults::default() };
         let names = self.groups.full_names();
-        self.page_of_groups(names.in_dictionary_order(names.children(parent.as_bytes())).into_iter(), &positions)
+        self.page_of_groups(names, names.children(parent.as_bytes()).iter().copied(), positions)
     }
 
     /// Returns a group's descendants at all levels. Each group comes before its own descendants.
     #[must_use]
     pub fn descendant_groups(&self, parent: &ResourceId, positions: Range<usize>) -> SearchResults {
         let Some(name) = folded_full_name(&self.groups, parent) else { return SearchResults::default() };
-        let descendants = self.groups.full_names().descendants(name.as_bytes());
-        let page = descendants.clone().skip(positions.start).take(positions.len());
-        SearchResults { total: descendants.len(), ids: self.page_of_groups(page, &(0..usize::MAX)).ids }
+        let names = self.groups.full_names();
+        self.page_of_groups(names, names.descendants(name.as_bytes()), positions)
     }
 
     /// Searches like [`search_groups`](Self::search_groups), but only among these groups and their descendants.
@@ -85,15 +64,14 @@ impl RealmLists {
     }
 
     /// Counts the groups at these positions in the order of full names, and returns one page of them.
-    fn page_of_groups(&self, group_positions: impl Iterator<Item = usize>, positions: &Range<usize>) -> SearchResults {
-        let names = self.groups.full_names();
-        let mut results = SearchResults::default();
-        for position in group_positions {
-            if positions.contains(&results.total) {
-                results.ids.extend(names.slot(position).and_then(|slot| self.groups.id(slot)));
-            }
-            results.total += 1;
-        }
-        results
+    pub(super) fn page_of_groups(
+        &self,
+        names: &GroupNameIndex,
+        group_positions: impl ExactSizeIterator<Item = usize>,
+        positions: Range<usize>,
+    ) -> SearchResults {
+        let total = group_positions.len();
+        let page = group_positions.skip(positions.start).take(positions.len());
+        SearchResults { total, ids: page.filter_map(|position| self.groups.id(names.slot(position)?)).collect() }
     }
 }

@@ -7,6 +7,7 @@ use woad_authorization::role::{self, RoleProposalView, RoleSettings};
 use woad_authorization::{AuthorizationResult, resolve_holder};
 use woad_identity::ClientId;
 use woad_identity::access::Permission;
+use woad_identity::listing::RealmLists;
 use woad_identity::text::to_single_line;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
@@ -108,11 +109,18 @@ fn load_roles(
     request: &AuthenticatedRequest,
     view: &View<'_>,
     application: &str,
+    lists: &RealmLists,
 ) -> AuthorizationResult<(Vec<RoleRow>, usize)> {
-    let roles = role::list(view, request.realm(), Some(application).filter(|id| !id.is_empty()), &request.caller)?;
     let range = pagination::row_range(&request.page.call);
+    let (roles, total) = if application.is_empty() {
+        let (names, total) = lists.list_roles(range);
+        (role::list_named(view, request.realm(), &names, &request.caller)?, total)
+    } else {
+        let all = role::list(view, request.realm(), Some(application), &request.caller)?;
+        (all.iter().take(range.end).skip(range.start).cloned().collect(), all.len())
+    };
     let mut rows = Vec::new();
-    for definition in roles.iter().take(range.end).skip(range.start) {
+    for definition in &roles {
         let name = role::parse_name(&definition.role)?;
         let includes =
             definition.fields.includes.iter().map(|other| label_within(request, view, other, name.application()));
@@ -130,7 +138,7 @@ fn load_roles(
             has_more_holders,
         });
     }
-    Ok((rows, roles.len()))
+    Ok((rows, total))
 }
 
 fn load_proposals(
@@ -161,8 +169,9 @@ impl RoleList {
     ) -> Result<Self, PageError> {
         let lang = request.lang();
         let application = client.map_or_else(|| request.query_param(APPLICATION), ClientId::as_str);
+        let lists = request.read_listings(Permission::ReadRealm, |_, lists| Ok(lists.clone())).await?;
         let found = panel::query(request, |view| {
-            Ok((load_roles(request, view, application)?, load_proposals(request, view, application)?))
+            Ok((load_roles(request, view, application, &lists)?, load_proposals(request, view, application)?))
         });
         let found = found.await?;
         let warning = found.as_ref().err().map(|error| panel::error_message(lang, error));

@@ -56,6 +56,14 @@ impl GroupScope {
         }
     }
 
+    /// Returns the first `limit` groups that match `text`, without counting the others.
+    pub(crate) fn suggest(&self, lists: &RealmLists, text: &str, limit: usize) -> Vec<ResourceId> {
+        match self {
+            Self::All => lists.suggest_groups(text, limit),
+            Self::Subtrees(_) => self.search(lists, text, 0..limit).ids,
+        }
+    }
+
     /// Returns the groups at the top of the visible tree.
     pub(super) fn roots(&self, lists: &RealmLists, range: Range<usize>) -> SearchResults {
         let Self::Subtrees(roots) = self else { return lists.child_groups(None, range) };

@@ -10,6 +10,7 @@ use woad_admin_api::csv;
 use woad_authorization::report::{self, ReportParameters, ReportTable, RunningReport};
 use woad_http::run_in_steps;
 use woad_identity::DomainError;
+use woad_identity::access::Permission;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::i18n::Lang;
@@ -22,8 +23,6 @@ use super::parts::TableCell;
 const TIMEOUT: Duration = Duration::from_secs(50);
 /// The maximum number of rows held in memory for a page or a download.
 const MAX_ROWS: usize = 500_000;
-/// The number of steps after which a page ends even if it is not full, so that its cost does not grow with the realm.
-const MAX_PAGE_STEPS: usize = 80;
 
 /// The columns that pages show, each with its message key. IDs and codes appear only in downloads.
 const COLUMNS: &[(&str, &str)] = &[
@@ -93,14 +92,9 @@ async fn run_steps(
     mut report: RunningReport,
     page_size: Option<usize>,
 ) -> Result<Result<ReportTable, DomainError>, PageError> {
-    let mut steps = 0;
-    let mut next_row_limit = move || {
-        steps += 1;
-        page_size.map_or(MAX_ROWS, |size| if steps < MAX_PAGE_STEPS { size } else { 0 })
-    };
     let store_request = request.page.call.context.store_request();
     match run_in_steps(&request.page.services.store, &store_request, TIMEOUT, |view| {
-        Ok(report.step(view, next_row_limit())?)
+        Ok(report.step(view, page_size.unwrap_or(MAX_ROWS))?)
     })
     .await
     {
@@ -119,14 +113,23 @@ pub(crate) async fn run_report(
     run_report_page(request, name, parameters, None).await
 }
 
-/// Like [`run_report`]. With a page size, it stops at the first cursor after that many rows or [`MAX_PAGE_STEPS`].
+/// Like [`run_report`]. With a page size, it stops at the first cursor after that many rows.
 pub(crate) async fn run_report_page(
     request: &AuthenticatedRequest,
     name: &str,
     parameters: &ReportParameters,
     page_size: Option<usize>,
 ) -> Result<Result<ReportTable, DomainError>, PageError> {
-    match query(request, |view| report::start(view, request.realm(), name, parameters, &request.caller)).await? {
+    let lists = if report::uses_lists(name) {
+        Some(request.read_listings(Permission::ReadRealm, |_, lists| Ok(lists.clone())).await?)
+    } else {
+        None
+    };
+    let result = query(request, move |view| {
+        report::start_with_lists(view, request.realm(), name, parameters, lists.as_ref(), &request.caller)
+    })
+    .await?;
+    match result {
         Ok(started) => run_steps(request, started, page_size).await,
         Err(error) => Ok(Err(error)),
     }

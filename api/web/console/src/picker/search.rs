@@ -72,10 +72,10 @@ async fn find_groups(
 ) -> Result<Vec<InputChoice>, PageError> {
     let text = text.trim_matches('/');
     let found = request.read_listings(Permission::ReadGroups, |reader, lists| {
-        let mut ids = scope.search(lists, text, 0..MAX_LOADED).ids;
+        let mut ids = scope.suggest(lists, text, MAX_LOADED);
         if let Some((_, last_segment)) = text.rsplit_once('/').filter(|_| ids.is_empty()) {
             // The parent's name may be wrong.
-            ids = scope.search(lists, last_segment, 0..MAX_LOADED).ids;
+            ids = scope.suggest(lists, last_segment, MAX_LOADED);
         }
         let mut items = Vec::new();
         for id in ids {
@@ -97,18 +97,13 @@ async fn find_clients(request: &AuthenticatedRequest, text: &str) -> Result<Vec<
 }
 
 async fn find_roles(request: &AuthenticatedRequest, text: &str) -> Result<Vec<InputChoice>, PageError> {
-    let terms = UserListQuery::parse_terms(&text.replace('/', " "));
+    let names =
+        request.read_listings(Permission::ReadRealm, |_, lists| Ok(lists.search_roles(text, MAX_LOADED))).await?;
     let found = panel::query(request, |view| {
         let mut items = Vec::new();
-        for definition in role::list(view, request.realm(), None, &request.caller)? {
+        for definition in role::list_named(view, request.realm(), &names, &request.caller)? {
             let label = role_label(request, view, &role::parse_name(&definition.role)?)?;
-            let words = [&label, &definition.role].map(|name| UserListQuery::parse_terms(name)).concat();
-            if terms.iter().all(|term| words.iter().any(|word| word.contains(term))) {
-                items.push(InputChoice { value: definition.role, text: label, hint: definition.fields.description });
-            }
-            if items.len() == MAX_LOADED {
-                break;
-            }
+            items.push(InputChoice { value: definition.role, text: label, hint: definition.fields.description });
         }
         Ok(items)
     });

@@ -41,6 +41,7 @@ mod secret_use;
 mod update;
 pub(super) mod uris;
 pub(crate) mod used_assertion;
+mod weak_settings;
 pub(super) mod workload_binding;
 
 #[cfg(test)]
@@ -96,6 +97,7 @@ pub use secret_overlap::{MAX_OVERLAP_SECONDS, SecretOverlapError, revoke_old_sec
 pub use secret_use::{PendingSecretUse, SecretUse, SecretUseTracker, write_secret_uses};
 pub use update::update;
 pub use uris::is_redirect as is_redirect_uri;
+pub use weak_settings::LONG_TOKEN_SECONDS;
 pub(crate) use workload_binding::ClientsWithWorkloadIssuer;
 
 use crate::ids::{ClientId, RealmId};
