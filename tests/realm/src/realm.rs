@@ -172,6 +172,14 @@ impl TestRealm {
         });
     }
 
+    /// Limits how long a sign-in at the source of [`Self::assign_to_oidc_source`] confirms its users.
+    pub fn set_source_login_validity(&self, login_validity_ms: u64) {
+        self.commit(|tx| {
+            let stored = woad_identity::users::identity_source::list(tx, &vo()).unwrap().remove(0);
+            tx.put::<IdentitySources>(stored.key, IdentitySource { login_validity_ms, ..stored.row }).unwrap().unwrap();
+        });
+    }
+
     /// Suspends or resumes a user of `vo`.
     pub fn set_user_active(&self, id: UserId, active: bool) {
         self.run_operation(|tx| user::set_status(tx, &vo(), id, active, &Caller::system()));
@@ -219,7 +227,13 @@ impl TestRealm {
         let token = OpaqueToken::from_random(&[self.revision().0.to_be_bytes(); 4].concat().try_into().unwrap());
         let amr = vec![Amr::Password];
         let seed = SessionParams { hash: token.hash(), amr, ip: None, user_agent: String::new() };
-        let new = NewSession { params: seed, previous_session: None, new_device_id: [0; 16], return_to: String::new() };
+        let new = NewSession {
+            params: seed,
+            previous_session: None,
+            new_device_id: [0; 16],
+            client: None,
+            return_to: String::new(),
+        };
         let proof = PasswordProof { verified: true, rehash: None };
         self.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();

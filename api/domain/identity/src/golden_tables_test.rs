@@ -218,7 +218,7 @@ fn recent_sign_in_records() {
     use crate::authentication::signin::{RecentSignIn, RecentSignIns};
 
     let mut lines = String::new();
-    let entry = RecentSignIn { at_ms: 1, failure: text("f"), count: 3, amr: vec![text("a")] };
+    let entry = RecentSignIn { at_ms: 1, failure: text("f"), count: 3, amr: vec![text("a")], client_id: text("c") };
     record!(lines, RecentSignIns, (vo(), USER), { entries: vec![entry] });
     compare("tables-recent-sign-ins.txt", &lines);
 }

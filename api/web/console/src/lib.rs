@@ -15,6 +15,7 @@ mod home;
 mod identity_sources;
 mod organisations;
 mod own_clients;
+mod page_limit;
 mod panel;
 mod path;
 mod picker;

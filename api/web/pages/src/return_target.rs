@@ -141,6 +141,11 @@ impl ReturnTarget {
         }
     }
 
+    /// Returns the client of the authorization request, if the target is one.
+    pub(crate) fn client_id(&self) -> Option<ClientId> {
+        ClientId::parse(self.request()?.request.client_id()).ok()
+    }
+
     /// Returns the languages that the client requested.
     pub(crate) fn ui_locales(&self) -> Option<&str> {
         self.request().and_then(|pending| pending.request.ui_locales())

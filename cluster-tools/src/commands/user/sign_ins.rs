@@ -26,11 +26,11 @@ fn render_sign_ins(response: &Value) -> String {
     if response.get("delayed_until_ms").is_some() {
         lines.push(format!("delayed until: {}", format_cell(response, "delayed_until_ms")));
     }
-    let rows = extract_rows(response, "sign_ins", &["at_ms", "result", "count", "amr"]);
+    let rows = extract_rows(response, "sign_ins", &["at_ms", "result", "count", "amr", "client_id"]);
     lines.push(if rows.is_empty() {
         "no recent sign-ins\n".to_owned()
     } else {
-        render_columns(&["TIME", "RESULT", "ATTEMPTS", "METHODS"], &rows)
+        render_columns(&["TIME", "RESULT", "ATTEMPTS", "METHODS", "CLIENT"], &rows)
     });
     lines.join("\n")
 }

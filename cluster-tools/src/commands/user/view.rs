@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 use woad_attribute_certificates::X500Name;
 
+use crate::commands::cluster::doctor::wall_clock_ms;
 use crate::commands::labels::format_labels;
 use crate::table::{self, array_field, format_cell, is_true};
 
@@ -70,8 +71,11 @@ fn format_enterprise(user: &Value) -> String {
 
 fn format_status(user: &Value) -> String {
     let status = format_cell(user, "status");
+    let end_time_ms = user.get("end_time_ms").and_then(Value::as_u64).unwrap_or_default();
     if is_true(user, "missing_at_source") {
         format!("{status}, but blocked: missing at the identity source")
+    } else if status == "active" && (1..=wall_clock_ms()).contains(&end_time_ms) {
+        "active, but expired".to_owned()
     } else {
         status
     }
@@ -129,6 +133,12 @@ pub(super) fn render_user(user: &Value) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn status_mentions_a_past_end_time() {
+        let status = |end_time_ms: u64| format_status(&json!({ "status": "active", "end_time_ms": end_time_ms }));
+        assert_eq!([0, 1, u64::MAX].map(status), ["active", "active, but expired", "active"]);
+    }
 
     #[test]
     fn user_is_shown_one_field_per_line() {

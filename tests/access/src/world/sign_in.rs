@@ -41,7 +41,7 @@ pub(crate) fn provider_account(subject: &str) -> LinkedIdentity {
 
 pub(super) fn new_session(token: &OpaqueToken, amr: &[Amr]) -> NewSession {
     let params = SessionParams { hash: token.hash(), amr: amr.to_vec(), ip: None, user_agent: String::new() };
-    NewSession { params, previous_session: None, new_device_id: [0; 16], return_to: String::new() }
+    NewSession { params, previous_session: None, new_device_id: [0; 16], client: None, return_to: String::new() }
 }
 
 impl World {

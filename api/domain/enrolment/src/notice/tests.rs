@@ -189,7 +189,13 @@ fn new_browser_email_names_the_time_the_browser_and_the_ip_address() {
         let attempt = fixture.run_operation(|tx| signin::begin(tx, &vo(), "anna", None, &caller));
         let hash = OpaqueToken::from_random(&[7; 32]).hash();
         let params = SessionParams { hash, amr: vec![Amr::Password], ip: None, user_agent: user_agent.into() };
-        let new = NewSession { params, previous_session: None, new_device_id: [1; 16], return_to: String::new() };
+        let new = NewSession {
+            params,
+            previous_session: None,
+            new_device_id: [1; 16],
+            client: None,
+            return_to: String::new(),
+        };
         fixture.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
             signin::complete(tx, &realm, &attempt, &PasswordProof { verified: true, rehash: None }, &new, &caller)

@@ -6,6 +6,7 @@ use serde::Serialize;
 use woad_admin_api::EmptyBody;
 use woad_http::Problem;
 use woad_identity::RecordKey as _;
+use woad_identity::access::{Permission, check_permissions};
 use woad_identity::authentication::signin::RecentSignIn;
 use woad_identity::users::access_blocker::{AccessBlocker, AccessMethod};
 
@@ -24,6 +25,9 @@ struct SignInView {
     count: u64,
     /// The authentication methods of a successful sign-in, as in the `amr` claim.
     amr: Vec<String>,
+    /// The client that requested the sign-in; absent if none did, or the caller may not see the user's clients.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    client_id: Option<String>,
 }
 
 /// A user's recent sign-ins, and the conditions that decide the next one.
@@ -42,15 +46,20 @@ pub(crate) struct ListSignInsResponse {
 
 /// Handles `GET /v1/realms/{realm}/users/{user}/sign-ins`.
 pub(crate) async fn list(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<ListSignInsResponse>, Problem> {
-    let (status, recent) = read_user(&call, &call.path, |access, user| {
-        Ok((access.sign_in_status(&user)?, access.recent_sign_ins(user.id())?))
+    let (id, status, recent) = read_user(&call, &call.path, |access, user| {
+        Ok((user.id(), access.sign_in_status(&user)?, access.recent_sign_ins(user.id())?))
     })
     .await?;
+    let allowed = call.read(|view| {
+        Ok(check_permissions(view, &call.load_realm(view)?.key, &call.caller, &[Permission::ReadOwned(id)])?)
+    });
+    let can_see_clients = allowed.await?.contains(&true);
     let to_view = |entry: RecentSignIn| SignInView {
         at_ms: entry.at_ms,
         result: if entry.is_success() { "signed_in".to_owned() } else { entry.failure },
         count: entry.count,
         amr: entry.amr,
+        client_id: Some(entry.client_id).filter(|client_id| can_see_clients && !client_id.is_empty()),
     };
     Ok(Json(ListSignInsResponse {
         blockers: status.blockers.into_iter().map(AccessBlocker::name).collect(),

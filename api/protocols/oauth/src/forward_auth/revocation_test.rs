@@ -132,6 +132,7 @@ async fn cookie_survives_reauthentication_and_ends_with_sign_out() {
         params,
         previous_session: Some(to_hash(&first)),
         new_device_id: [0; 16],
+        client: None,
         return_to: String::new(),
     };
     let attempt = fixture.run_operation(|tx| signin::begin(tx, &vo(), "anna", None, &anonymous));

@@ -50,7 +50,13 @@ pub(super) async fn grant(
     });
     let started = started.await?.value;
     if matches!(started, Err(TokenError::PasswordAttempt(PasswordAttemptError::Throttled(_)))) {
-        services.rejections.record_sign_in(&call.realm.key, None, SignInFailure::Throttled, call.context.client_ip());
+        services.rejections.record_sign_in(
+            &call.realm.key,
+            None,
+            SignInFailure::Throttled,
+            None,
+            call.context.client_ip(),
+        );
     }
     let (mut attempt, client) = started?;
     let store_request = call.context.store_request();
@@ -83,6 +89,7 @@ pub(super) async fn grant(
             &call.realm.key,
             attempt.target_user(),
             error.into(),
+            Some(client.id().clone()),
             call.context.client_ip(),
         );
     }

@@ -20,6 +20,7 @@ use super::filter::{AuditFilterForm, KIND, SIGN_INS, build_inputs};
 use super::rejections::{REJECTION_EVENT, RejectedAttempts};
 use super::row::AuditEventRow;
 use super::scan::scan_events;
+use crate::page_limit::render_within_limit;
 use crate::picker;
 
 /// The maximum number of scans for one page.
@@ -56,8 +57,8 @@ struct AuditLogPage {
 async fn load_rows(
     request: &AuthenticatedRequest,
     filter: &AuditFilterForm,
+    page_size: usize,
 ) -> Result<(Vec<AuditEventRow>, Option<u64>), PageError> {
-    let page_size = pagination::page_size(&request.page.call);
     let mut rows = Vec::new();
     let mut next = request.query_param("after").parse().ok();
     for _ in 0..MAX_SCANS {
@@ -93,12 +94,21 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     if request.query_param("as") == "csv" && filter.errors.is_empty() {
         return export::download(request, filter).await;
     }
+    render_within_limit(pagination::page_size(&request.page.call), |max_rows| render(&request, &filter, max_rows)).await
+}
+
+async fn render(
+    request: &AuthenticatedRequest,
+    filter: &AuditFilterForm,
+    max_rows: usize,
+) -> Result<Response, PageError> {
     let lang = request.lang();
     let call = &request.page.call;
-    let (rows, next) = if filter.errors.is_empty() { load_rows(&request, &filter).await? } else { (Vec::new(), None) };
-    let mut inputs = build_inputs(lang, &request);
+    let (rows, next) =
+        if filter.errors.is_empty() { load_rows(request, filter, max_rows).await? } else { (Vec::new(), None) };
+    let mut inputs = build_inputs(lang, request);
     let is_filtered = inputs.iter().any(|input| !input.value.is_empty());
-    picker::populate(&request, &mut inputs).await?;
+    picker::populate(request, &mut inputs).await?;
     let empty_message = match next {
         _ if !rows.is_empty() || !filter.errors.is_empty() => None,
         Some(_) => Some(lang.text("audit-not-yet")),
@@ -115,7 +125,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         is_filtered,
         kind: kind.to_owned(),
         paging: if rows.is_empty() { paging } else { paging.with_sizes(call, rows.len()).with_csv(call) },
-        errors: filter.errors,
+        errors: filter.errors.clone(),
         empty_message,
         rows,
     };

@@ -136,10 +136,10 @@ async fn sign_in_filter_includes_rejections_with_their_reasons() {
     let fixture = fixture_with_events();
     let counter = RejectionCounter::default();
     for user in [Some(MIRA), Some(MIRA), None] {
-        counter.record_sign_in(&vo(), user, SignInFailure::WrongPassword, Some([192, 0, 2, 9].into()));
+        counter.record_sign_in(&vo(), user, SignInFailure::WrongPassword, None, Some([192, 0, 2, 9].into()));
     }
     for host in 0..10 {
-        counter.record_sign_in(&vo(), Some(BEN), SignInFailure::Suspended, Some([198, 51, 100, host].into()));
+        counter.record_sign_in(&vo(), Some(BEN), SignInFailure::Suspended, None, Some([198, 51, 100, host].into()));
     }
     counter.record(Some(&vo()), RejectionKind::Client, "robot", None);
     let run = ProcessRun { node: 1, id: [1; 8] };

@@ -164,7 +164,13 @@ fn sign_in(fixture: &ConsoleFixture, stats: &UsageCounter, name: &str) {
     let hash = OpaqueToken::from_random(&random.try_into().unwrap()).hash();
     let amr = vec![Amr::Password];
     let seed = SessionParams { hash, amr, ip: None, user_agent: String::new() };
-    let new = NewSession { params: seed, previous_session: None, new_device_id: [0; 16], return_to: String::new() };
+    let new = NewSession {
+        params: seed,
+        previous_session: None,
+        new_device_id: [0; 16],
+        client: None,
+        return_to: String::new(),
+    };
     let proof = PasswordProof { verified: true, rehash: None };
     let result = fixture.run_operation(|tx| {
         let realm = realm::get(tx, &vo())?.unwrap();

@@ -14,6 +14,8 @@ use woad_identity::users::user::Authority;
 use woad_ui::i18n::Lang;
 use woad_ui::urls;
 
+use super::group_filter;
+
 /// The number of role records read per batch.
 const BATCH_SIZE: usize = 500;
 
@@ -67,6 +69,8 @@ pub(super) struct UserFilter {
     /// Part of a name, an email address or a certificate subject.
     pub(super) search: String,
     pub(super) category: UserCategory,
+    /// The full name of a group that the users must be in; empty for no restriction.
+    pub(super) group: String,
 }
 
 impl UserFilter {
@@ -76,13 +80,14 @@ impl UserFilter {
         let category = UserCategory::ALL.into_iter().find(|(_, name, _)| *name == category);
         Self {
             search: trim(form.get("search").unwrap_or_default()).to_owned(),
+            group: trim(form.get(group_filter::FIELD).unwrap_or_default()).to_owned(),
             category: category.map(|(category, ..)| category).unwrap_or_default(),
         }
     }
 
     /// Returns the fields that [`from_form`](Self::from_form) parses.
-    pub(super) fn fields(&self) -> [(&'static str, &str); 2] {
-        [("search", &self.search), ("only", self.category.name())]
+    pub(super) fn fields(&self) -> [(&'static str, &str); 3] {
+        [("search", &self.search), ("only", self.category.name()), (group_filter::FIELD, &self.group)]
     }
 
     /// Returns the URL of the list with this filter.
@@ -113,6 +118,12 @@ impl UserFilter {
                 query = UserListQuery { terms: query.terms, search_certificates: true, ..expiring_query(now_ms) }
             }
         }
+        if !self.group.is_empty() {
+            // An unusable group matches no user, so that a bulk action never applies to more users than intended.
+            let mut members = group_filter::find_members(reader, &self.group)?.unwrap_or_default();
+            members.retain(|id| query.only_ids.as_ref().is_none_or(|ids| ids.contains(id)));
+            query.only_ids = Some(members);
+        }
         Ok(query)
     }
 
@@ -128,6 +139,9 @@ impl UserFilter {
         };
         let mut parts = vec![format_count(lang, number)];
         parts.extend(category.map(|key| lang.text(key)));
+        if !self.group.is_empty() {
+            parts.push(lang.with("users-count-group", "group", self.group.as_str()));
+        }
         if !self.search.is_empty() {
             parts.push(lang.with("users-count-search", "search", self.search.as_str()));
         }

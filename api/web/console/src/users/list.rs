@@ -13,7 +13,6 @@ use woad_identity::listing::ListField;
 use woad_identity::listing::users::{self, UserListQuery};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
-use woad_ui::i18n::Lang;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::pagination::{self, Pagination};
@@ -22,7 +21,9 @@ use woad_ui::{page, urls};
 use super::bulk::{self, BulkActionKind};
 use super::export;
 use super::filter::{UserCategory, UserFilter};
+use super::group_filter::{self, GroupFilterForm};
 use super::list_row::{UserRow, UserRowDetails};
+use crate::page_limit::render_within_limit;
 
 /// The sort orders: name in the query string, field, whether it is reversed, and the message key for the label.
 const ORDERS: [(&str, ListField, bool, &str); 3] = [
@@ -54,6 +55,11 @@ struct UserListPage {
     tabs: Vec<CategoryTab>,
     /// Each sort order's value and label, and whether it is selected.
     sort_options: [(&'static str, String, bool); 3],
+    /// The URL that opens `group_form`.
+    group_filter_url: String,
+    group_form: Option<GroupFilterForm>,
+    /// The hidden fields of `group_form`.
+    group_form_fields: Vec<(String, String)>,
     can_invite: bool,
     count: String,
     rows: Vec<UserRow>,
@@ -91,28 +97,32 @@ pub(super) fn apply_order(query: UserListQuery, form: &Form) -> UserListQuery {
     UserListQuery { sort_by: sort_field, is_reverse, after, ..query }
 }
 
-fn available_actions(lang: Lang, permissions: &UserListPermissions) -> Vec<(&'static str, String)> {
+fn available_actions(permissions: &UserListPermissions) -> Vec<BulkActionKind> {
     let actions = [
         (BulkActionKind::AddToGroup, permissions.can_add_to_groups),
         (BulkActionKind::SetExpiry, permissions.can_provision),
         (BulkActionKind::Suspend, permissions.can_provision),
         (BulkActionKind::Resume, permissions.can_provision),
     ];
-    actions
-        .into_iter()
-        .filter(|(_, allowed)| *allowed)
-        .map(|(kind, _)| (kind.name(), lang.text(bulk::label_key(kind))))
-        .collect()
+    actions.into_iter().filter(|(_, allowed)| *allowed).map(|(kind, _)| kind).collect()
 }
 
 /// Renders the user list, or returns it as CSV.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
-    let lang = request.lang();
-    let call = &request.page.call;
     if request.query_param("as") == "csv" {
         return export::download(request).await;
     }
+    let call = &request.page.call;
+    // Earlier releases link to the list with checkboxes by `choose`.
+    let max_rows = if call.query.has("choose") { pagination::MAX_SELECTABLE_ROWS } else { usize::MAX };
+    render_within_limit(pagination::page_size(call).min(max_rows), |rows| render(&request, rows)).await
+}
+
+async fn render(request: &AuthenticatedRequest, rows: usize) -> Result<Response, PageError> {
+    let lang = request.lang();
+    let call = &request.page.call;
+    let group_filter_url = urls::with_parameters(call, &[group_filter::OPEN_PARAMETER]);
     let loaded = request.read(|view| {
         let permissions = UserListPermissions {
             can_read: request.has_permission(view, Permission::ReadUsers)?,
@@ -125,13 +135,12 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let (layout, permissions, can_invite, now_ms) = loaded.await?;
     let mut filter = UserFilter::from_form(&call.query);
     if !permissions.can_read {
-        // A caller who sees only names must not learn through a filter who is suspended.
+        // A caller who sees only names must not learn through a filter who is suspended or in a group.
         filter.category = UserCategory::All;
+        filter.group.clear();
     }
-    let actions = available_actions(lang, &permissions);
-    // Earlier releases link to the list with checkboxes by `choose`.
-    let max_rows = if call.query.has("choose") { pagination::MAX_SELECTABLE_ROWS } else { usize::MAX };
-    let rows = pagination::page_size(call).min(max_rows);
+    let group_form = if permissions.can_read { GroupFilterForm::load(request).await? } else { None };
+    let actions = available_actions(&permissions);
     let page_data = request.read_listings(Permission::SearchUsers, |reader, lists| {
         let query = apply_order(filter.to_query(reader, lists, now_ms)?, &call.query);
         let query = UserListQuery {
@@ -157,28 +166,36 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             });
         Ok::<_, AbortError>((page_rows, page.next, page.total, tabs.collect::<Vec<_>>()))
     });
-    let (page_rows, next, number, tabs) = page_data.await?;
+    let (mut page_rows, next, number, tabs) = page_data.await?;
     let paging = Pagination::from_cursor(call, next.as_deref()).with_sizes(call, page_rows.len());
     let is_by_end_time = matches!(filter.category, UserCategory::Expired | UserCategory::Expiring);
     let sort_options = ORDERS.map(|(name, .., key)| {
         let key = if name.is_empty() && is_by_end_time { "users-by-expiry" } else { key };
         (name, lang.text(key), name == request.query_param("sort"))
     });
-    let preserved = ["only", "rows"].into_iter();
+    let preserve = |names: &[&str]| -> Vec<(String, String)> {
+        names.iter().filter_map(|name| Some(((*name).to_owned(), call.query.get(name)?.to_owned()))).collect()
+    };
     let is_selecting = !actions.is_empty() && page_rows.len() <= pagination::MAX_SELECTABLE_ROWS;
+    if is_selecting {
+        request.read(|view| page_rows.iter_mut().try_for_each(|row| row.fill_menu(request, view, &actions))).await?;
+    }
     let selection_form = is_selecting.then(|| BulkSelectionForm {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         fields: filter.fields().map(|(name, value)| (name.to_owned(), value.to_owned())).into(),
         select_all_label: (permissions.can_read && number.is_none_or(|number| number > page_rows.len()))
             .then(|| lang.with("users-all", "users", filter.describe_count(lang, number))),
-        actions,
+        actions: actions.iter().map(|kind| (kind.name(), lang.text(bulk::label_key(*kind)))).collect(),
     });
     let template = UserListPage {
         search: filter.search.clone(),
         search_label: lang.text(if permissions.can_read { "users-search" } else { "users-search-names" }),
-        hidden_fields: preserved.filter_map(|name| Some((name.to_owned(), call.query.get(name)?.to_owned()))).collect(),
+        hidden_fields: preserve(&["only", "rows", group_filter::FIELD]),
         tabs,
         sort_options,
+        group_filter_url,
+        group_form,
+        group_form_fields: preserve(&["only", "rows", "search", "sort"]),
         can_invite,
         count: filter.describe_count(lang, number),
         paging: if permissions.can_read && !page_rows.is_empty() { paging.with_csv(call) } else { paging },

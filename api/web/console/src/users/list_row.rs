@@ -2,13 +2,16 @@
 
 use raft_store_core::{AbortError, StoredRecord, View};
 use woad_enrolment::group_request::display_name;
-use woad_identity::RecordKey as _;
-use woad_identity::access::ReadAccess;
+use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::text::to_single_line;
-use woad_identity::users::user::Users;
+use woad_identity::users::user::{UserStatus, Users};
+use woad_identity::{RecordKey as _, UserId};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::i18n::Lang;
 use woad_ui::time_format;
 
+use super::bulk::{self, BulkActionKind};
+use super::detail::is_allowed;
 use super::role_labels;
 use super::status::{SignInVerdict, StatusBadge, describe_method};
 
@@ -16,11 +19,14 @@ use super::status::{SignInVerdict, StatusBadge, describe_method};
 const MAX_NAME_CHARS: usize = 64;
 
 pub(super) struct UserRow {
-    pub(super) id: String,
+    pub(super) id: UserId,
     pub(super) name: String,
     pub(super) user_name: String,
     /// `None` if the caller sees only names.
     pub(super) details: Option<UserRowDetails>,
+    /// The name and label of each action in the row's menu.
+    pub(super) menu: Vec<(&'static str, String)>,
+    is_active: bool,
 }
 
 pub(super) struct UserRowDetails {
@@ -37,7 +43,32 @@ pub(super) struct UserRowDetails {
 impl UserRow {
     pub(super) fn new(user: &StoredRecord<Users>, details: Option<UserRowDetails>) -> Self {
         let name = to_single_line(&display_name(&user.row), MAX_NAME_CHARS);
-        Self { id: user.id().to_string(), name, user_name: user.row.user_name.clone(), details }
+        let is_active = user.row.status().is_ok_and(|status| status == UserStatus::Active);
+        Self { id: user.id(), name, user_name: user.row.user_name.clone(), details, menu: Vec::new(), is_active }
+    }
+
+    /// Fills the menu with those of the list's actions that the caller may apply to this user.
+    pub(super) fn fill_menu(
+        &mut self,
+        request: &AuthenticatedRequest,
+        view: &View<'_>,
+        actions: &[BulkActionKind],
+    ) -> Result<(), AbortError> {
+        let id = self.id;
+        let may = |permission| is_allowed(request, view, permission);
+        self.menu.clear();
+        for &kind in actions {
+            let is_offered = match kind {
+                BulkActionKind::AddToGroup | BulkActionKind::RemoveFromGroup => true,
+                BulkActionKind::SetExpiry => may(Permission::SetExpiry(id))?,
+                BulkActionKind::Suspend => {
+                    self.is_active && id != request.user_id() && may(Permission::UpdateUser(id))?
+                }
+                BulkActionKind::Resume => !self.is_active && may(Permission::UpdateUser(id))?,
+            };
+            self.menu.extend(is_offered.then(|| (kind.name(), request.lang().text(bulk::label_key(kind)))));
+        }
+        Ok(())
     }
 }
 

@@ -5,6 +5,7 @@ mod create;
 pub(crate) mod detail;
 mod export;
 pub(crate) mod filter;
+mod group_filter;
 mod group_input;
 mod import;
 mod list;
@@ -13,6 +14,8 @@ mod profile;
 mod role_labels;
 mod status;
 
+#[cfg(test)]
+mod list_test;
 #[cfg(test)]
 mod sign_in_test;
 #[cfg(test)]

@@ -5,6 +5,7 @@ use std::time::Duration;
 use raft_store_core::Read as _;
 use woad_identity::authentication::signin::SignInFailure;
 use woad_identity::events::rejection::{self, FlushKind, ProcessRun, RejectionCounter};
+use woad_identity::users::user::{LinkedIdentity, Provenance};
 use woad_identity::users::{group, user};
 use woad_identity::{Caller, UserId};
 
@@ -49,7 +50,7 @@ async fn failures_of_all_nodes_are_added_up_and_hidden_from_group_managers() {
     for (node, attempts) in [(1, 3), (2, 4)] {
         let counter = RejectionCounter::default();
         for _ in 0..attempts {
-            counter.record_sign_in(&vo(), Some(MIRA), SignInFailure::WrongPassword, None);
+            counter.record_sign_in(&vo(), Some(MIRA), SignInFailure::WrongPassword, None, None);
         }
         let (chain, batch) = counter.pending_batches(FlushKind::Periodic).remove(0);
         // A batch whose outcome is unknown is written again.
@@ -78,4 +79,24 @@ async fn failures_of_all_nodes_are_added_up_and_hidden_from_group_managers() {
         "{}",
         page.text
     );
+}
+
+#[tokio::test]
+async fn linked_account_needs_an_identity_source_and_renews_an_expired_confirmation() {
+    let fixture = ConsoleFixture::new();
+    let id = UserId([7; 16]);
+    fixture.insert_user(id, "kai", "Kai", None);
+    let link = LinkedIdentity {
+        kind: 1,
+        issuer: "https://uni.example".into(),
+        subject: "k".into(),
+        ..LinkedIdentity::default()
+    };
+    fixture.run_operation(|tx| user::link_identity(tx, &vo(), id, &link, Provenance::Administrator, &Caller::system()));
+    let ada = fixture.browser("ada");
+    assert!(ada.get(&user_url(id)).await.contains_text("Kai can't sign in yet"));
+    fixture.assign_to_oidc_source(id, &[]);
+    assert!(ada.get(&user_url(id)).await.contains_text("Kai can sign in</h2>"));
+    fixture.set_source_login_validity(1);
+    assert!(ada.get(&user_url(id)).await.contains_text("Kai can sign in, but only through their identity source"));
 }

@@ -85,11 +85,7 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
         Ok(certificate) => certificate,
         rejected => return render_sign_in_page(&page_request, &origin, return_target.as_ref(), rejected, "").await,
     };
-    let (token, session) = login::new_session(
-        &page_request,
-        vec![Amr::Certificate],
-        return_target.as_ref().map(ReturnTarget::continuation),
-    )?;
+    let (token, session) = login::new_session(&page_request, vec![Amr::Certificate], return_target.as_ref())?;
     let caller = page_request.call.caller(None);
     let device = page_request.call.cookie(cookie::DEVICE);
     let result = page_request
@@ -152,7 +148,7 @@ async fn render_sign_in_page(
         page_request.services.metrics.record_certificate_sign_in(rejection.reason);
         if let Some((certificate, blocker)) = &rejection.blocked {
             let credential = PresentedCredential::Certificate(certificate);
-            login::record_credential_failure(page_request, credential, (*blocker).into()).await?;
+            login::record_credential_failure(page_request, credential, (*blocker).into(), return_target).await?;
         } else {
             login::record_rejection(page_request, RejectionKind::SignIn, None);
         }

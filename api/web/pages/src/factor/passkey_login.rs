@@ -119,8 +119,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         .await;
     };
     let assertion = passkey_form::parse_assertion(&page_request.call.form);
-    let (token, session) =
-        login::new_session(&page_request, Vec::new(), return_target.map(ReturnTarget::continuation))?;
+    let (token, session) = login::new_session(&page_request, Vec::new(), return_target)?;
     let caller = page_request.call.caller(None);
     let device = page_request.call.cookie(cookie::DEVICE);
     let sign_in = page_request.transact(|tx| {
@@ -142,7 +141,13 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
                 PasskeySignInError::InvalidResponse(_) => SignInFailure::InvalidPasskey,
                 PasskeySignInError::UserBlocked(blocker) => blocker.into(),
             };
-            login::record_credential_failure(&page_request, PresentedCredential::Passkey(&assertion), failure).await?;
+            login::record_credential_failure(
+                &page_request,
+                PresentedCredential::Passkey(&assertion),
+                failure,
+                return_target,
+            )
+            .await?;
             let key = match reason {
                 PasskeySignInError::InvalidResponse(error) => passkey_form::error_message_key(error),
                 PasskeySignInError::UserBlocked(_) => "factor-passkey-rejected",

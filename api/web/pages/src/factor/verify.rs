@@ -175,7 +175,7 @@ async fn reject(
     let user = Some(sign_in.pending.user.id());
     if let VerifyFactorError::Throttled(throttled) = reason {
         page_request.services.metrics.record_sign_in(SignInOutcome::Throttled);
-        login::record_failure(page_request, user, SignInFailure::Throttled);
+        login::record_failure(page_request, user, SignInFailure::Throttled, sign_in.next.as_ref());
         let error = Some(time_format::try_later_message(lang, throttled.retry_after));
         let mut response =
             render(page_request, sign_in, StatusCode::TOO_MANY_REQUESTS, error, FormErrors::empty()).await?;
@@ -183,7 +183,7 @@ async fn reject(
         return Ok(response);
     }
     page_request.services.metrics.record_sign_in(SignInOutcome::Rejected);
-    login::record_failure(page_request, user, SignInFailure::WrongFactor);
+    login::record_failure(page_request, user, SignInFailure::WrongFactor, sign_in.next.as_ref());
     let message = lang.text(match reason {
         VerifyFactorError::InvalidPasskey(error) => passkey_form::error_message_key(error),
         VerifyFactorError::CodeAlreadyUsed => "factor-code-used",

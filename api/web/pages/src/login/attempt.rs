@@ -18,6 +18,7 @@ use zeroize::Zeroizing;
 
 use crate::error::PageError;
 use crate::page_request::PageRequest;
+use crate::return_target::ReturnTarget;
 
 /// The reason why a sign-in failed, for the log.
 #[derive(Debug, thiserror::Error)]
@@ -68,9 +69,15 @@ pub(crate) fn record_rejection(page_request: &PageRequest, kind: RejectionKind, 
 }
 
 /// Counts a failed sign-in, for the audit chain and the user's recent sign-ins.
-pub(crate) fn record_failure(page_request: &PageRequest, user: Option<UserId>, reason: SignInFailure) {
+pub(crate) fn record_failure(
+    page_request: &PageRequest,
+    user: Option<UserId>,
+    reason: SignInFailure,
+    return_target: Option<&ReturnTarget>,
+) {
+    let client = return_target.and_then(ReturnTarget::client_id);
     let call = &page_request.call;
-    page_request.services.rejections.record_sign_in(&call.realm.key, user, reason, call.context.client_ip());
+    page_request.services.rejections.record_sign_in(&call.realm.key, user, reason, client, call.context.client_ip());
 }
 
 /// Counts a failed sign-in for the user to whom a credential belongs.
@@ -78,12 +85,13 @@ pub(crate) async fn record_credential_failure(
     page_request: &PageRequest,
     credential: PresentedCredential<'_>,
     reason: SignInFailure,
+    return_target: Option<&ReturnTarget>,
 ) -> Result<(), PageError> {
     let keys = &page_request.services.keys;
     let holders = page_request
         .view(Freshness::Local, |view| credential.find_holders(view, &page_request.call.realm, keys))
         .await?;
-    record_failure(page_request, holders.user.map(|user| user.key.1), reason);
+    record_failure(page_request, holders.user.map(|user| user.key.1), reason, return_target);
     Ok(())
 }
 
@@ -101,11 +109,11 @@ pub(crate) fn user_agent(page_request: &PageRequest) -> String {
 }
 
 /// Builds a new session for this browser and returns it with its token. `amr` lists the authentication methods just
-/// verified, and `continuation` is the continuation to resume after the sign-in.
+/// verified, and `return_target` is the destination after the sign-in.
 pub(crate) fn new_session(
     page_request: &PageRequest,
     amr: Vec<Amr>,
-    continuation: Option<&str>,
+    return_target: Option<&ReturnTarget>,
 ) -> Result<(OpaqueToken, NewSession), PageError> {
     let token = OpaqueToken::from_random(&page_request.random()?);
     let seed = SessionParams {
@@ -114,13 +122,14 @@ pub(crate) fn new_session(
         ip: page_request.call.context.client_ip(),
         user_agent: user_agent(page_request),
     };
-    let continuation = continuation.unwrap_or_default().to_owned();
+    let continuation = return_target.map(ReturnTarget::continuation).unwrap_or_default().to_owned();
     Ok((
         token,
         NewSession {
             params: seed,
             previous_session: page_request.call.presented_session,
             new_device_id: page_request.random()?,
+            client: return_target.and_then(ReturnTarget::client_id),
             return_to: continuation,
         },
     ))
@@ -132,7 +141,7 @@ pub(super) async fn sign_in(
     page_request: &PageRequest,
     login: &str,
     password: Zeroizing<String>,
-    continuation: Option<&str>,
+    return_target: Option<&ReturnTarget>,
 ) -> Result<Result<(OpaqueToken, SignInProgress), LoginError>, PageError> {
     let hash_slot = page_request
         .services
@@ -147,7 +156,7 @@ pub(super) async fn sign_in(
             drop(hash_slot);
             let user =
                 page_request.view(Freshness::Local, |view| signin::find_user_by_login(view, realm, login)).await?;
-            record_failure(page_request, user, SignInFailure::Throttled);
+            record_failure(page_request, user, SignInFailure::Throttled, return_target);
             return Ok(Err(throttled.into()));
         }
     };
@@ -158,11 +167,11 @@ pub(super) async fn sign_in(
         Ok(proof) => proof,
         Err(failure) if failure.is_internal() => return Err(page_request.unavailable(failure)),
         Err(_) => {
-            record_failure(page_request, attempt.target_user(), SignInFailure::SourceUnavailable);
+            record_failure(page_request, attempt.target_user(), SignInFailure::SourceUnavailable, return_target);
             return Ok(Err(LoginError::SourceUnavailable));
         }
     };
-    let (token, session) = new_session(page_request, vec![Amr::Password], continuation)?;
+    let (token, session) = new_session(page_request, vec![Amr::Password], return_target)?;
     let caller = page_request.call.caller(None);
     let result = page_request
         .transact(|tx| {
@@ -176,7 +185,7 @@ pub(super) async fn sign_in(
         })
         .await?;
     if let Err(LoginError::Denied(error)) = result {
-        record_failure(page_request, attempt.target_user(), error.into());
+        record_failure(page_request, attempt.target_user(), error.into(), return_target);
     }
     Ok(result.map(|progress| (token, progress)))
 }

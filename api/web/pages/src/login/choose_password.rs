@@ -107,7 +107,7 @@ pub(crate) async fn finish(
     pending: &OpaqueToken,
     return_target: Option<&ReturnTarget>,
 ) -> Result<Response, PageError> {
-    let (token, new) = new_session(page_request, Vec::new(), None)?;
+    let (token, new) = new_session(page_request, Vec::new(), return_target)?;
     let caller = page_request.call.caller(None);
     let device = page_request.call.cookie(cookie::DEVICE);
     let result = page_request.transact(|tx| {

@@ -106,7 +106,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         .await;
     }
 
-    match sign_in(&page_request, &username, password, return_target.as_ref().map(ReturnTarget::continuation)).await {
+    match sign_in(&page_request, &username, password, return_target.as_ref()).await {
         Ok(Ok((token, progress))) => {
             record_progress(&page_request, &progress);
             Ok(redirect_after_login(&page_request, &token, &progress, return_target.as_ref(), str::to_owned).await)

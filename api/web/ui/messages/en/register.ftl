@@ -59,7 +59,7 @@ confirm-member-right = You are signed in as { $user }. This account gets the gro
 confirm-member-other = You are signed in as { $user }. That is not the account that is meant. If you have another one, sign in to it.
 confirm-member-submit = Yes, this is my account
 confirm-not-merged = Your account cannot have this email address. Ask an administrator.
-confirm-rejected-title = Your application was not accepted
+confirm-rejected-title = Your request was declined
 confirm-rejected = If you think that this is a mistake, ask an administrator of { $organisation }.
 
 # Profile fields that a realm can request.

@@ -103,7 +103,7 @@ pub(crate) fn sign_challenge(fixture: &TestRealm, passkey: &mut device::Passkey)
 /// Returns the parameters for a new session.
 pub(crate) fn new_session(name: &[u8]) -> NewSession {
     let seed = SessionParams { hash: TokenHash::digest(name), amr: Vec::new(), ip: None, user_agent: String::new() };
-    NewSession { params: seed, previous_session: None, new_device_id: [0; 16], return_to: String::new() }
+    NewSession { params: seed, previous_session: None, new_device_id: [0; 16], client: None, return_to: String::new() }
 }
 
 /// Signs in with only this assertion.

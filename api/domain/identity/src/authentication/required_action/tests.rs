@@ -56,7 +56,13 @@ fn choose_new_password(
 fn finish_sign_in(fixture: &TestRealm, token: &TokenHash) -> Result<SignInProgress, InvalidPendingSignInError> {
     let seed =
         SessionParams { hash: TokenHash::digest(b"session"), amr: Vec::new(), ip: None, user_agent: String::new() };
-    let new = NewSession { params: seed, previous_session: None, new_device_id: [0; 16], return_to: String::new() };
+    let new = NewSession {
+        params: seed,
+        previous_session: None,
+        new_device_id: [0; 16],
+        client: None,
+        return_to: String::new(),
+    };
     let realm = fixture.realm();
     fixture.transact(|tx| finish(tx, &realm, token, &new, None, &caller_from(HOME_IP)))
 }

@@ -25,7 +25,13 @@ fn sign_in(fixture: &TestRealm, certificate: &CertificateIdentity) -> Result<Com
         ip: None,
         user_agent: String::new(),
     };
-    let new = NewSession { params: seed, previous_session: None, new_device_id: [1; 16], return_to: String::new() };
+    let new = NewSession {
+        params: seed,
+        previous_session: None,
+        new_device_id: [1; 16],
+        client: None,
+        return_to: String::new(),
+    };
     let realm = fixture.realm();
     fixture
         .transact(|tx| with_certificate(tx, &realm, certificate, &new, None, &caller_from(HOME_IP)))

@@ -9,7 +9,7 @@ use crate::RecordKey as _;
 use crate::access::{Caller, WriteAccess};
 use crate::authentication::required_action::{self, PendingSignIn};
 use crate::authentication::session::{self, Amr, AuthenticationEvidence, LiveSession, SessionParams};
-use crate::ids::SourceId;
+use crate::ids::{ClientId, SourceId};
 use crate::opaque_token::TokenHash;
 use crate::realms::realm::Realms;
 use crate::users::access_blocker::AccessBlocker;
@@ -26,6 +26,8 @@ pub struct NewSession {
     pub new_device_id: [u8; 16],
     /// The user's destination, as a [continuation](crate::authentication::continuation); empty for their account page.
     pub return_to: String,
+    /// The client that requested the sign-in. It is only displayed among the user's recent sign-ins.
+    pub client: Option<ClientId>,
 }
 
 /// The result of a sign-in that needs no further step.
@@ -144,7 +146,7 @@ fn begin_session(
     let previous_login = context.previous_login;
     let device = DeviceToken::issue(tx, &realm.key, id, &context.device.unwrap_or(new.new_device_id))?;
     let session = session::create(tx, realm, context.user, &new.params, new.previous_session.as_ref(), earlier)?;
-    recent::record_success(tx, &realm.key, id, session.amr())?;
+    recent::record_success(tx, &realm.key, id, session.amr(), new.client.as_ref())?;
     let mut changes = Map::new();
     changes.insert("session".into(), session.id().to_string().into());
     changes.insert("amr".into(), amr_names(session.amr()));

@@ -7,7 +7,7 @@ use raft_store_core::{AbortError, ClusterLevel, DAY_MS, Read, Table, TableId, Ti
 
 use super::failure::SignInFailure;
 use crate::authentication::session::Amr;
-use crate::ids::{RealmId, UserId};
+use crate::ids::{ClientId, RealmId, UserId};
 use crate::tables;
 
 /// The number of entries kept for each user.
@@ -34,6 +34,9 @@ pub struct RecentSignIn {
     /// The [names](Amr::name) of a successful sign-in's authentication methods.
     #[prost(string, repeated, tag = "4")]
     pub amr: Vec<String>,
+    /// The ID of the client that requested the sign-in, or the last of the failed attempts; empty if none did.
+    #[prost(string, tag = "5")]
+    pub client_id: String,
 }
 
 impl RecentSignIn {
@@ -90,10 +93,17 @@ fn save(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, mut entries: Vec<RecentS
 }
 
 /// Records that a user got a session.
-pub(crate) fn record_success(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, amr: &[Amr]) -> Result<(), AbortError> {
+pub(crate) fn record_success(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    user: UserId,
+    amr: &[Amr],
+    client: Option<&ClientId>,
+) -> Result<(), AbortError> {
+    let client_id = client.map(ToString::to_string).unwrap_or_default();
     let mut entries = list(tx, realm, user)?;
     let amr = amr.iter().map(|method| method.name().to_owned()).collect();
-    entries.insert(0, RecentSignIn { at_ms: tx.now().0, failure: String::new(), count: 1, amr });
+    entries.insert(0, RecentSignIn { at_ms: tx.now().0, failure: String::new(), count: 1, amr, client_id });
     save(tx, realm, user, entries)
 }
 
@@ -103,14 +113,21 @@ pub(crate) fn record_failures(
     realm: &RealmId,
     user: UserId,
     failure: SignInFailure,
+    client_id: &str,
     count: u64,
 ) -> Result<(), AbortError> {
     let mut entries = list(tx, realm, user)?;
-    insert_failures(&mut entries, failure, count, tx.now().0);
+    insert_failures(&mut entries, failure, client_id, count, tx.now().0);
     save(tx, realm, user, entries)
 }
 
-fn insert_failures(entries: &mut Vec<RecentSignIn>, failure: SignInFailure, mut count: u64, now_ms: u64) {
+fn insert_failures(
+    entries: &mut Vec<RecentSignIn>,
+    failure: SignInFailure,
+    client_id: &str,
+    mut count: u64,
+    now_ms: u64,
+) {
     let age_ms = |entry: &RecentSignIn| now_ms.saturating_sub(entry.at_ms);
     // A user who mistypes a password usually signs in before the failure is recorded.
     let later_success = entries.first().filter(|newest| newest.is_success() && age_ms(newest) < FAILURE_DELAY_MS);
@@ -123,7 +140,8 @@ fn insert_failures(entries: &mut Vec<RecentSignIn>, failure: SignInFailure, mut 
     if let Some(offset) = same_reason {
         count = count.saturating_add(entries.remove(position + offset).count);
     }
-    entries.insert(position, RecentSignIn { at_ms, failure: failure.name().to_owned(), count, amr: Vec::new() });
+    let (failure, client_id) = (failure.name().to_owned(), client_id.to_owned());
+    entries.insert(position, RecentSignIn { at_ms, failure, count, amr: Vec::new(), client_id });
 }
 
 /// Removes the record of a user who is being deleted, and returns the number of records removed.
@@ -138,12 +156,12 @@ mod tests {
     #[test]
     fn failures_share_an_entry_until_a_success_or_a_pause() {
         let mut entries = vec![RecentSignIn { at_ms: 1_000, count: 1, ..RecentSignIn::default() }];
-        insert_failures(&mut entries, SignInFailure::WrongPassword, 1, 2_000);
+        insert_failures(&mut entries, SignInFailure::WrongPassword, "", 1, 2_000);
         for round in 2..102 {
-            insert_failures(&mut entries, SignInFailure::WrongPassword, 2, round * FAILURE_DELAY_MS);
-            insert_failures(&mut entries, SignInFailure::Throttled, 5, round * FAILURE_DELAY_MS);
+            insert_failures(&mut entries, SignInFailure::WrongPassword, "", 2, round * FAILURE_DELAY_MS);
+            insert_failures(&mut entries, SignInFailure::Throttled, "", 5, round * FAILURE_DELAY_MS);
         }
-        insert_failures(&mut entries, SignInFailure::Throttled, 3, DAY_MS);
+        insert_failures(&mut entries, SignInFailure::Throttled, "", 3, DAY_MS);
         let counts: Vec<_> = entries.iter().map(|entry| (entry.failure.as_str(), entry.count)).collect();
         assert_eq!(
             counts,

@@ -99,7 +99,13 @@ fn complete_with_proof(
         user_agent: "Browser/1".into(),
     };
     let device = [random, random].concat().try_into().unwrap();
-    let new = NewSession { params: seed, previous_session: old, new_device_id: device, return_to: "there".into() };
+    let new = NewSession {
+        params: seed,
+        previous_session: old,
+        new_device_id: device,
+        client: None,
+        return_to: "there".into(),
+    };
     fixture.transact(|tx| complete(tx, &realm, attempt, proof, &new, &caller_from(HOME_IP)))
 }
 

@@ -98,7 +98,13 @@ fn weak_hash_is_replaced_without_revoking_access() {
         ip: None,
         user_agent: String::new(),
     };
-    let new = NewSession { params: seed, previous_session: None, new_device_id: [0; 16], return_to: String::new() };
+    let new = NewSession {
+        params: seed,
+        previous_session: None,
+        new_device_id: [0; 16],
+        client: None,
+        return_to: String::new(),
+    };
     let proof = PasswordProof { verified: true, rehash: Some(stronger.clone()) };
     fixture.transact(|tx| complete(tx, &realm, &attempt, &proof, &new, &caller_from(HOME_IP))).unwrap();
     assert_eq!(begin_attempt(&fixture, "anna", HOME_IP, None).unwrap().hash(), stronger);

@@ -9,7 +9,7 @@ use raft_store_core::AuditChain;
 
 use super::kind::RejectionKind;
 use crate::authentication::signin::SignInFailure;
-use crate::ids::{RealmId, UserId};
+use crate::ids::{ClientId, RealmId, UserId};
 
 /// Maximum number of distinct subjects and networks in a batch. Further ones are counted only by kind.
 pub const MAX_ORIGINS: usize = 64;
@@ -40,6 +40,8 @@ pub struct RejectionOrigin {
     pub network: Option<IpAddr>,
     /// The reason, if the attempt was a known user's sign-in.
     pub reason: Option<SignInFailure>,
+    /// The client that requested a known user's sign-in.
+    pub client: Option<ClientId>,
 }
 
 /// The rejected attempts of one interval, as recorded in an audit event.
@@ -124,17 +126,26 @@ impl RejectionCounter {
         times: u64,
     ) {
         let subject = subject.chars().filter(|c| !c.is_control()).take(MAX_SUBJECT_CHARS).collect();
-        self.count(realm, RejectionOrigin { kind, subject, network: ip.map(source_network), reason: None }, times);
+        let origin = RejectionOrigin { kind, subject, network: ip.map(source_network), reason: None, client: None };
+        self.count(realm, origin, times);
     }
 
     /// Counts a failed sign-in. If the user is known, it also appears among their recent sign-ins. A name that belongs
     /// to no user is not recorded, because users sometimes type their password into that field.
-    pub fn record_sign_in(&self, realm: &RealmId, user: Option<UserId>, reason: SignInFailure, ip: Option<IpAddr>) {
+    pub fn record_sign_in(
+        &self,
+        realm: &RealmId,
+        user: Option<UserId>,
+        reason: SignInFailure,
+        client: Option<ClientId>,
+        ip: Option<IpAddr>,
+    ) {
         let origin = RejectionOrigin {
             kind: if reason == SignInFailure::Throttled { RejectionKind::SignInDelayed } else { RejectionKind::SignIn },
             subject: user.map(|user| user.to_string()).unwrap_or_default(),
             network: ip.map(source_network),
             reason: user.map(|_| reason),
+            client: user.and(client),
         };
         self.count(Some(realm), origin, 1);
     }

@@ -10,7 +10,7 @@ use super::counter::{ProcessRun, RejectionBatch, RejectionOrigin};
 use crate::access::Caller;
 use crate::authentication::signin::recent;
 use crate::events::event;
-use crate::ids::{RealmId, UserId};
+use crate::ids::{ClientId, RealmId, UserId};
 use crate::lifecycle::erasure;
 use crate::tables;
 use crate::users::user;
@@ -63,7 +63,8 @@ pub fn write_batch(
             (origin.reason, RealmId::parse(chain.name()), UserId::parse(&origin.subject))
             && user::get(tx, &realm, id)?.is_some()
         {
-            recent::record_failures(tx, &realm, id, reason, *count)?;
+            let client_id = origin.client.as_ref().map_or("", ClientId::as_str);
+            recent::record_failures(tx, &realm, id, reason, client_id, *count)?;
         }
     }
     Ok(TxDecision::Commit(()))
@@ -76,7 +77,7 @@ fn without_erased(read: &impl Read, chain: &AuditChain, batch: &RejectionBatch) 
     for (origin, count) in &batch.by_origin {
         let origin = match (RealmId::parse(chain.name()), UserId::parse(&origin.subject)) {
             (Ok(realm), Ok(id)) if erasure::is_erased(read, &realm, id)? => {
-                RejectionOrigin { kind: origin.kind, subject: String::new(), network: None, reason: None }
+                RejectionOrigin { kind: origin.kind, subject: String::new(), network: None, reason: None, client: None }
             }
             _ => origin.clone(),
         };

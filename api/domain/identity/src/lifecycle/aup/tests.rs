@@ -264,7 +264,13 @@ fn login_leads_to_the_aup_and_continues_after_signing() {
         "each step needs its own token"
     );
     let seed = SessionParams { hash: TokenHash::digest(b"s"), amr: Vec::new(), ip: None, user_agent: String::new() };
-    let new = NewSession { params: seed, previous_session: None, new_device_id: [0; 16], return_to: String::new() };
+    let new = NewSession {
+        params: seed,
+        previous_session: None,
+        new_device_id: [0; 16],
+        client: None,
+        return_to: String::new(),
+    };
     let realm = fixture.realm();
     let finished =
         fixture.transact(|tx| required_action::finish(tx, &realm, &next, &new, None, &caller_from("198.51.100.1")));

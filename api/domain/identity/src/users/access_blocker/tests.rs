@@ -145,7 +145,13 @@ impl Fixture {
     fn new_session(&self, amr: Amr) -> NewSession {
         let hash = TokenHash::digest(&self.flow().unique_bytes::<8>());
         let seed = SessionParams { hash, amr: vec![amr], ip: None, user_agent: String::new() };
-        NewSession { params: seed, previous_session: None, new_device_id: [0; 16], return_to: String::new() }
+        NewSession {
+            params: seed,
+            previous_session: None,
+            new_device_id: [0; 16],
+            client: None,
+            return_to: String::new(),
+        }
     }
 
     /// Gives Anna what she needs for an access method. The returned closure tells whether she gets access.

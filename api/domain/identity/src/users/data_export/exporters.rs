@@ -71,8 +71,14 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
         Ok(last_login(view, user.realm_id(), user.id())?.map_or(Value::Null, format_timestamp))
     }),
     (tables::RECENT_SIGN_INS, "recent_sign_ins", |view, user| {
-        let to_json = |RecentSignIn { at_ms, failure, count, amr }| {
-            object([("at_ms", json!(at_ms)), ("failure", json!(failure)), ("count", json!(count)), ("amr", json!(amr))])
+        let to_json = |RecentSignIn { at_ms, failure, count, amr, client_id }| {
+            object([
+                ("at_ms", json!(at_ms)),
+                ("failure", json!(failure)),
+                ("count", json!(count)),
+                ("amr", json!(amr)),
+                ("client_id", json!(client_id)),
+            ])
         };
         Ok(recent::list(view, user.realm_id(), user.id())?.into_iter().map(to_json).collect())
     }),

@@ -71,7 +71,7 @@ pub(crate) fn put_all_user_records(tx: &mut Tx<'_>, user_id: UserId, other: User
     let policy = ScopePolicy { account: user.clone(), rule: 1, matching: 1, ..ScopePolicy::default() };
     let _ = tx.put::<ScopePolicies>((realm(), PolicyId(77)), policy).unwrap();
     let _ = tx.put::<LastLogins>((realm(), user_id), LastLogin { logged_in_at_ms: 1 }).unwrap();
-    recent::record_success(tx, &vo(), user_id, &[]).unwrap();
+    recent::record_success(tx, &vo(), user_id, &[], None).unwrap();
     let _ = tx
         .put::<ScheduledEvents>(
             (realm(), RoleHolder::User(user_id), Transition::MembershipEnd(GROUP)),

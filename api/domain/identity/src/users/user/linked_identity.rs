@@ -42,7 +42,7 @@ impl IdentityKind {
     }
 
     /// Returns the kind that has this number in [`LinkedIdentity::kind`].
-    const fn from_linked_kind(kind: i32) -> Option<Self> {
+    pub(crate) const fn from_linked_kind(kind: i32) -> Option<Self> {
         match kind {
             LinkedIdentity::OIDC => Some(Self::OpenIdConnect),
             LinkedIdentity::SAML => Some(Self::Saml),

@@ -1,7 +1,12 @@
 //! The table of a user's recent sign-ins.
 
+use raft_store_core::{AbortError, View};
+use woad_identity::access::Permission;
 use woad_identity::authentication::session::Amr;
 use woad_identity::authentication::signin::{RecentSignIn, SignInFailure};
+use woad_identity::{ClientId, UserId};
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::client_summary;
 use woad_ui::i18n::Lang;
 use woad_ui::time_format::{self, FormattedTime};
 
@@ -20,11 +25,34 @@ pub(super) struct SignInRow {
     pub(super) result: StatusBadge,
     /// The methods of a success, or the reason for a failure.
     pub(super) detail: String,
+    /// The name of the client that requested the sign-in, if the caller may see the user's clients.
+    pub(super) application: Option<String>,
     pub(super) time: FormattedTime,
 }
 
 impl SignInRow {
-    pub(super) fn new(lang: Lang, entry: &RecentSignIn) -> Self {
+    pub(super) fn read_all(
+        request: &AuthenticatedRequest,
+        view: &View<'_>,
+        user: UserId,
+        entries: &[RecentSignIn],
+    ) -> Result<Vec<Self>, AbortError> {
+        let can_see_clients = request.has_permission(view, Permission::ReadOwned(user))?;
+        let mut rows = Vec::new();
+        for entry in entries {
+            let client = match ClientId::parse(&entry.client_id) {
+                Ok(id) if can_see_clients => request.authorize_read(view, Permission::ReadOwned(user))?.client(&id)?,
+                _ => None,
+            };
+            // A newer client has taken the ID of a deleted one.
+            let client = client.filter(|client| client.row.created_ms <= entry.at_ms);
+            let application = client.map(|client| client_summary::display_name(&client).to_owned());
+            rows.push(Self::new(request.lang(), entry, application));
+        }
+        Ok(rows)
+    }
+
+    fn new(lang: Lang, entry: &RecentSignIn, application: Option<String>) -> Self {
         let (tone, key, detail) = if entry.is_success() {
             let used = METHODS.into_iter().filter(|(method, _)| entry.amr.iter().any(|name| name == method.name()));
             ("good", "user-sign-in-succeeded", used.map(|(_, key)| lang.text(key)).collect::<Vec<_>>().join(" + "))
@@ -34,6 +62,7 @@ impl SignInRow {
         Self {
             result: StatusBadge { tone, text: lang.text(key) },
             detail,
+            application,
             time: time_format::format_date_time(lang, entry.at_ms),
         }
     }

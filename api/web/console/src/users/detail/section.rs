@@ -1,6 +1,7 @@
 //! The building blocks of a user's page: sections, rows and buttons.
 
 use woad_identity::UserId;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::form_fields::ACTION_FIELD;
 use woad_ui::i18n::Lang;
 
@@ -80,6 +81,8 @@ pub(super) struct UserSection {
     pub(super) empty_message: String,
     /// The URL of the complete list.
     pub(super) more_url: Option<String>,
+    /// The URL of the next rows, if they do not fit on the page.
+    pub(super) next_url: Option<String>,
     pub(super) buttons: Vec<SectionButton>,
 }
 
@@ -92,17 +95,24 @@ impl UserSection {
             collapsed_summary: None,
             empty_message: String::new(),
             more_url: None,
+            next_url: None,
             buttons: Vec::new(),
         }
     }
 
-    /// Collapses the section if it is long.
-    pub(super) fn collapse(self, lang: Lang) -> Self {
+    /// Keeps at most `max_rows` rows. The query parameter with the section's ID holds the position of the first;
+    /// without it, a long section is collapsed.
+    pub(super) fn paginate(mut self, request: &AuthenticatedRequest, max_rows: usize) -> Self {
         let count = self.rows.len();
-        Self {
-            collapsed_summary: (count > MAX_EXPANDED_ROWS).then(|| lang.with("user-folded", "count", count)),
-            ..self
-        }
+        let requested = request.query_param(self.id).parse::<usize>().ok().filter(|start| *start < count);
+        let start = requested.unwrap_or(0);
+        let end = start + max_rows;
+        self.rows = self.rows.into_iter().skip(start).take(max_rows).collect();
+        self.next_url =
+            (end < count).then(|| format!("{}?{id}={end}#{id}", request.page.call.parts.uri.path(), id = self.id));
+        self.collapsed_summary = (requested.is_none() && count > MAX_EXPANDED_ROWS)
+            .then(|| request.lang().with("user-folded", "count", count));
+        self
     }
 
     /// Returns whether the section has nothing to show.

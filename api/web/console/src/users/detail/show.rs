@@ -22,7 +22,11 @@ use super::{
     account_sections, authentication_sections, email_section, group_and_role_sections, href, is_allowed, load_user,
     user_label,
 };
+use crate::page_limit::render_within_limit;
 use crate::path::IdPath;
+
+/// The maximum number of rows that a section shows at a time.
+const MAX_SECTION_ROWS: usize = 300;
 
 #[derive(Template)]
 #[template(path = "user.html")]
@@ -63,8 +67,8 @@ fn build_page(
     request: &AuthenticatedRequest,
     view: &View<'_>,
     user: &StoredRecord<Users>,
+    max_rows: usize,
 ) -> Result<UserPage, AbortError> {
-    let lang = request.lang();
     let layout = request.layout(view, MenuSection::Users)?;
     let id = user.id();
     let can_read = request.has_permission(view, Permission::ReadUsers)?;
@@ -85,7 +89,11 @@ fn build_page(
         subtitle.extend(Some(user.row.affiliation.as_str()).filter(|text| !text.is_empty()));
     }
     let visible = |sections: Vec<UserSection>| -> Vec<UserSection> {
-        sections.into_iter().filter(|section| !section.is_empty()).map(|section| section.collapse(lang)).collect()
+        sections
+            .into_iter()
+            .filter(|section| !section.is_empty())
+            .map(|section| section.paginate(request, max_rows))
+            .collect()
     };
     Ok(UserPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
@@ -110,6 +118,14 @@ pub(in crate::users) async fn show(
 ) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let user = load_user(&request, &path).await?;
-    let template = request.read(|view| build_page(&request, view, &user)).await?;
+    render_within_limit(MAX_SECTION_ROWS, |max_rows| render(&request, &user, max_rows)).await
+}
+
+async fn render(
+    request: &AuthenticatedRequest,
+    user: &StoredRecord<Users>,
+    max_rows: usize,
+) -> Result<Response, PageError> {
+    let template = request.read(|view| build_page(request, view, user, max_rows)).await?;
     Ok(page::render_console(StatusCode::OK, &template))
 }

@@ -24,6 +24,9 @@ use crate::users::status::{SignInVerdict, StatusBadge, describe_method};
 
 /// The number of days after today for which an extended account is valid.
 const EXTENSION_DAYS: u64 = 365;
+/// The failures of users who tried a method that does not work for them.
+const UNUSABLE_METHOD: [SignInFailure; 3] =
+    [SignInFailure::NoPassword, SignInFailure::PasswordNotAllowed, SignInFailure::InvalidPasskey];
 
 pub(super) struct SignInSummary {
     pub(super) badge: StatusBadge,
@@ -47,6 +50,10 @@ struct SummaryBuilder<'a, 'v> {
 }
 
 impl SignInSummary {
+    pub(super) fn has_applications(&self) -> bool {
+        self.recent.iter().any(|row| row.application.is_some())
+    }
+
     pub(super) fn read(
         request: &AuthenticatedRequest,
         view: &View<'_>,
@@ -84,7 +91,7 @@ impl SummaryBuilder<'_, '_> {
             advice,
             remedies: self.remedies()?,
             checks: self.checks()?,
-            recent: self.recent.iter().map(|entry| SignInRow::new(lang, entry)).collect(),
+            recent: SignInRow::read_all(self.request, self.view, self.user.id(), &self.recent)?,
         })
     }
 
@@ -131,6 +138,8 @@ impl SummaryBuilder<'_, '_> {
             Allowed if self.has_failed_with(&[SignInFailure::PasswordExpired, SignInFailure::SourceUnavailable]) => {
                 ("warn", "user-verdict-failing", "user-advice-source")
             }
+            Allowed if self.status.is_source_required => ("warn", "user-verdict-source", "user-advice-renew"),
+            Allowed if self.has_failed_with(&UNUSABLE_METHOD) => ("warn", "user-verdict-failing", "user-advice-method"),
             Allowed | Blocked(FactorNotVerified) => return ("good", "user-verdict-allowed", None),
         };
         (tone, headline, Some(advice))
@@ -201,11 +210,12 @@ impl SummaryBuilder<'_, '_> {
         };
         let has_aup = aup::get(self.view, self.request.realm())?.is_some() && !row.service_account;
         let signature = if has_aup { describe_signature(lang, row) } else { lang.text("user-not-required") };
+        let must_sign = has(AccessBlocker::AupUnsigned) || (has_aup && aup::signed_ms(row).is_none());
         let checks = [
             ("user-account", account),
             ("user-check-credentials", (warn_if(has_credential_problem), join(&methods))),
             ("user-check-mfa", mfa),
-            ("user-check-aup", (warn_if(has(AccessBlocker::AupUnsigned)), signature)),
+            ("user-check-aup", (warn_if(must_sign), signature)),
         ];
         Ok(checks.map(|(key, (tone, text))| (lang.text(key), StatusBadge { tone, text })).into())
     }

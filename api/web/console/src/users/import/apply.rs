@@ -31,11 +31,17 @@ pub(super) enum RowOutcome {
     Created {
         is_emailed: bool,
     },
-    /// An existing user joins groups.
-    Joined,
+    /// An existing user joins these groups.
+    Joined(Vec<String>),
     Unchanged,
     /// The row is skipped for this reason.
     Skipped(String),
+}
+
+impl RowOutcome {
+    pub(super) const fn is_joined(&self) -> bool {
+        matches!(self, Self::Joined(_))
+    }
 }
 
 /// The reason why a transaction is not committed.
@@ -116,8 +122,8 @@ fn import_user(
     let existing = request.authorize_read(tx, Permission::ReadUsers)?.user_by_name(&listed.user_name)?;
     if let Some(existing) = existing {
         check_same_user(&existing, listed, tx.now().0)?;
-        let has_joined = join_groups(request, tx, existing.id(), listed, false)?;
-        return Ok(if has_joined { RowOutcome::Joined } else { RowOutcome::Unchanged });
+        let joined = join_groups(request, tx, existing.id(), listed, false)?;
+        return Ok(if joined.is_empty() { RowOutcome::Unchanged } else { RowOutcome::Joined(joined) });
     }
     let realm =
         realm::get(tx, request.realm())?.ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))?;
@@ -145,14 +151,14 @@ fn check_same_user(existing: &StoredRecord<Users>, listed: &ListedUser, now_ms: 
     Ok(())
 }
 
-/// Adds a user to the row's groups. Existing memberships change only with `replace`. Returns whether any were written.
+/// Adds a user to the row's groups. Existing memberships change only with `replace`. Returns the changed groups.
 fn join_groups(
     request: &AuthenticatedRequest,
     tx: &mut Tx<'_>,
     id: UserId,
     listed: &ListedUser,
     replace: bool,
-) -> StepResult<bool> {
+) -> StepResult<Vec<String>> {
     let reader = request.authorize_read(tx, Permission::ReadUsers)?;
     let mut new_groups = Vec::new();
     for name in &listed.groups {
@@ -160,13 +166,13 @@ fn join_groups(
             return Err(HandlerError::Response(ImportRowError::UnknownGroup(name.clone())));
         };
         if replace || reader.membership(id, found.id())?.is_none() {
-            new_groups.push(found.id());
+            new_groups.push((found.id(), name.clone()));
         }
     }
     let period = listed.group_end_ms.map(|expires_ms| MembershipPeriod { starts_ms: 0, expires_ms });
-    for group in &new_groups {
+    for (group, _) in &new_groups {
         group::add_member(tx, request.realm(), id, *group, period, Provenance::Administrator, &request.caller)
             .into_result()?;
     }
-    Ok(!new_groups.is_empty())
+    Ok(new_groups.into_iter().map(|(_, name)| name).collect())
 }

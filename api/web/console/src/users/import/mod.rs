@@ -104,13 +104,10 @@ async fn import(request: &AuthenticatedRequest, list: &str, rows: &[ListRow]) ->
             break;
         }
     }
-    let [emailed, not_emailed, joined, unchanged] = [
-        RowOutcome::Created { is_emailed: true },
-        RowOutcome::Created { is_emailed: false },
-        RowOutcome::Joined,
-        RowOutcome::Unchanged,
-    ]
-    .map(|kind| outcomes.iter().filter(|outcome| **outcome == kind).count());
+    let [emailed, not_emailed, unchanged] =
+        [RowOutcome::Created { is_emailed: true }, RowOutcome::Created { is_emailed: false }, RowOutcome::Unchanged]
+            .map(|kind| outcomes.iter().filter(|outcome| **outcome == kind).count());
+    let joined = outcomes.iter().filter(|outcome| outcome.is_joined()).count();
     let imported = emailed + not_emailed + joined;
     let mut report = vec![lang.format_count("import-done", imported)];
     if mode == ImportMode::ImportAndEmail {

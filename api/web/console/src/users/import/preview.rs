@@ -22,7 +22,7 @@ use crate::users::status::StatusBadge;
 
 /// The checkbox that sends password links.
 pub(super) const EMAIL_FIELD: &str = "send-links";
-const PAGE_SIZE: usize = 50;
+const PAGE_SIZE: usize = 25;
 /// The number of rows checked concurrently.
 const CONCURRENCY: usize = 32;
 
@@ -66,7 +66,7 @@ impl PreviewRow {
     fn new(lang: Lang, row: &ListRow, outcome: &RowOutcome) -> Self {
         let (tone, key) = match outcome {
             RowOutcome::Created { .. } => ("good", "import-create"),
-            RowOutcome::Joined => ("info", "import-join"),
+            RowOutcome::Joined(_) => ("info", "import-join"),
             RowOutcome::Unchanged => ("", "import-unchanged"),
             RowOutcome::Skipped(_) => ("bad", "import-skip"),
         };
@@ -80,10 +80,15 @@ impl PreviewRow {
             }
             _ => notes.push(lang.text("import-exists")),
         }
-        if let (RowOutcome::Created { .. } | RowOutcome::Joined, Ok(user)) = (outcome, &row.user)
-            && !user.groups.is_empty()
+        let new_groups: &[String] = match (outcome, &row.user) {
+            (RowOutcome::Created { .. }, Ok(user)) => &user.groups,
+            (RowOutcome::Joined(groups), _) => groups,
+            _ => &[],
+        };
+        if let Ok(user) = &row.user
+            && !new_groups.is_empty()
         {
-            notes.push(lang.with("import-groups", "groups", user.groups.join(", ")));
+            notes.push(lang.with("import-groups", "groups", new_groups.join(", ")));
             notes.extend(user.group_end_ms.map(|ms| with_day("user-group-until", ms)));
         }
         let identity = row.user.iter().flat_map(|user| {
@@ -114,9 +119,9 @@ pub(super) async fn render(
         outcomes.extend(try_join_all(chunk.iter().map(|row| apply_row(request, row, ImportMode::Preview))).await?);
     }
     let layout = request.read(|view| request.layout(view, MenuSection::Users)).await?;
-    let [created, joined, unchanged] =
-        [RowOutcome::Created { is_emailed: false }, RowOutcome::Joined, RowOutcome::Unchanged]
-            .map(|kind| outcomes.iter().filter(|outcome| **outcome == kind).count());
+    let [created, unchanged] = [RowOutcome::Created { is_emailed: false }, RowOutcome::Unchanged]
+        .map(|kind| outcomes.iter().filter(|outcome| **outcome == kind).count());
+    let joined = outcomes.iter().filter(|outcome| outcome.is_joined()).count();
     let skipped = rows.len() - created - joined - unchanged;
     let mut results: Vec<_> = rows.iter().zip(&outcomes).collect();
     results.sort_by_key(|(_, outcome)| !matches!(outcome, RowOutcome::Skipped(_)));

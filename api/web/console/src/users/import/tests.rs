@@ -2,10 +2,11 @@
 
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use woad_identity::Caller;
 use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::users::admin_role::{self, Role, RoleHolder};
+use woad_identity::users::group::{self, NewGroup};
 use woad_identity::users::user::{User, UserStatus};
+use woad_identity::{Caller, GroupId};
 use woad_user_list::sheet;
 
 use super::form::{MAX_BYTES, MAX_USERS, TEXT_FIELD};
@@ -176,4 +177,17 @@ async fn end_date_applies_to_a_default_group() {
     confirm(&ada, &paste(&ada, "user_name,groups,group_ends\nzoe,atlas,2039-12-31").await).await;
     let zoe = fixture.read_as_system(|reader| reader.user_by_name("zoe")).unwrap();
     assert_eq!(membership_expiry(&fixture, zoe.key.1), Some(2_208_988_800_000));
+}
+
+#[tokio::test]
+async fn end_date_is_shown_only_for_new_memberships() {
+    let fixture = fixture_with_atlas();
+    let new = NewGroup { id: GroupId([9; 16]), name: "cms".into(), ..NewGroup::default() };
+    fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system()));
+    let ada = fixture.browser("ada");
+    confirm(&ada, &paste(&ada, "user_name,groups\nmira,atlas").await).await;
+    let preview = paste(&ada, "user_name;groups;group_ends\nmira;atlas,cms;2039-12-31").await;
+    assert!(preview.contains_text("Groups: cms") && !preview.contains_text("atlas"), "{}", preview.text);
+    confirm(&ada, &preview).await;
+    assert_eq!(membership_expiry(&fixture, MIRA), Some(0));
 }

@@ -93,7 +93,7 @@ async fn sign_in_user(
         .view(Freshness::Local, |view| ReturnTarget::open(view, &page_request.call.realm, continuation))
         .await?;
     let amr = [Amr::External].into_iter().chain(identity.used_mfa.then_some(Amr::MultiFactor)).collect();
-    let (token, session) = new_session(page_request, amr, return_target.as_ref().map(ReturnTarget::continuation))?;
+    let (token, session) = new_session(page_request, amr, return_target.as_ref())?;
     let caller = page_request.call.caller(None);
     let device = page_request.call.cookie(cookie::DEVICE);
     let result = page_request.transact(|tx| {
@@ -106,7 +106,7 @@ async fn sign_in_user(
         Ok(progress) => progress.ok_or_else(|| page_request.fail(PageErrorKind::Stale))?,
         Err(blocker) => {
             let credential = PresentedCredential::LinkedAccount(&identity.account);
-            record_credential_failure(page_request, credential, blocker.into()).await?;
+            record_credential_failure(page_request, credential, blocker.into(), return_target.as_ref()).await?;
             return Ok(log_and_redirect(
                 page_request,
                 source,
