@@ -51,6 +51,8 @@ while (!(await main.innerText()).includes('Dry run, which changed nothing')) {
   await page.reload();
 }
 await says('New accounts');
+await page.locator('#sample tr', { hasText: 'alice' }).getByText('lab/atlas').waitFor();
+await look('dry-run');
 await page.locator('#person').fill('alice');
 await press('button', 'Show');
 await says('lab/atlas');

@@ -1,9 +1,11 @@
 //! Previews how an identity source's settings map a user, before or after they are saved.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use raft_store_core::TxDecision;
 use serde_json::{Map, Value};
+use tokio::time::timeout;
 use woad_identity::realms::realm;
 use woad_identity::{RealmId, SourceId};
 use woad_identity_sources::oidc_upstream::UpstreamIdentity;
@@ -14,6 +16,11 @@ use crate::connector::SourceConnector;
 use crate::context::SourceRequestContext;
 use crate::error::ConnectorError;
 use crate::ldap::{self, LookupKey, LookupOutcome};
+
+/// The number of users in a sample of a directory.
+const SAMPLE_SIZE: usize = 10;
+/// The time after which a sample ends with the users that have been read.
+const SAMPLE_TIMEOUT: Duration = Duration::from_secs(5);
 
 async fn preview_user(
     context: &SourceRequestContext<'_>,
@@ -84,6 +91,44 @@ pub async fn preview(
         match draft_connector(context, realm, id, change).await? {
             Ok((connector, now_ms)) => preview_user(context, connector, now_ms, subject).await,
             Err(error) => Ok(Err(error)),
+        }
+    };
+    flatten_result(Box::pin(result).await)
+}
+
+async fn collect_sample(
+    context: &SourceRequestContext<'_>,
+    connector: &Arc<SourceConnector>,
+    now_ms: u64,
+    sample: &mut Vec<MappingPreview>,
+) -> Result<(), ConnectorError> {
+    for login in ldap::list_first_logins(connector, SAMPLE_SIZE).await? {
+        let preview = preview_user(context, Arc::clone(connector), now_ms, &login).await?;
+        sample.extend(preview.ok());
+    }
+    Ok(())
+}
+
+/// Previews the first users of a directory, except those who cannot be mapped. Writes nothing.
+///
+/// # Errors
+/// See [`ConnectionTestResult`].
+pub async fn preview_sample(
+    context: &SourceRequestContext<'_>,
+    realm: &RealmId,
+    id: &SourceId,
+) -> ConnectionTestResult<Vec<MappingPreview>> {
+    let result = async {
+        let (connector, now_ms) = match draft_connector(context, realm, id, &SourceChange::default()).await? {
+            Ok(draft) => draft,
+            Err(error) => return Ok(Err(error)),
+        };
+        let mut sample = Vec::new();
+        let collected =
+            timeout(SAMPLE_TIMEOUT, Box::pin(collect_sample(context, &connector, now_ms, &mut sample))).await;
+        match collected.unwrap_or(Err(ConnectorError::Timeout)) {
+            Err(error) if sample.is_empty() => Err(error),
+            _ => Ok(Ok(sample)),
         }
     };
     flatten_result(Box::pin(result).await)

@@ -230,6 +230,24 @@ pub(crate) async fn look_up_user(
     query.await
 }
 
+/// Returns the sign-in names of the first users that the directory lists.
+pub(crate) async fn list_first_logins(
+    connector: &Arc<SourceConnector>,
+    limit: usize,
+) -> Result<Vec<String>, ConnectorError> {
+    let query = run_query(connector, move |connector, mut connection| async move {
+        let source = connector.source();
+        let attributes: Vec<String> = source.items(source_setting::LOGIN_ATTRIBUTES).map(str::to_owned).collect();
+        let (base, filter) = (source.text(source_setting::BASE), source.text(source_setting::FILTER));
+        let search = PagedSearch::new(&connector, base, filter, &attributes);
+        let (entries, _) = search.collect_at_least(&mut connection, limit).await?;
+        let logins = entries.iter().filter_map(|entry| attributes.iter().find_map(|name| entry.first(name)));
+        let logins: Vec<String> = logins.take(limit).map(str::to_owned).collect();
+        Ok((logins, connection))
+    });
+    query.await
+}
+
 /// Returns the paths with the uniqueness of their directory groups' names filled in.
 pub(crate) async fn check_group_names(
     connector: &Arc<SourceConnector>,

@@ -17,7 +17,8 @@ pub(crate) use connection::{LdapConnection, OPERATION_TIMEOUT, PagedSearch};
 pub(crate) use filter::changed_since;
 pub(crate) use group_graph::GroupGraph;
 pub(crate) use lookup::{
-    LookupKey, LookupOutcome, check_group_names, look_up_user, to_source_attributes, user_attribute_names,
+    LookupKey, LookupOutcome, check_group_names, list_first_logins, look_up_user, to_source_attributes,
+    user_attribute_names,
 };
 pub(crate) use pool::{ConnectionPool, with_failover};
 

@@ -27,6 +27,7 @@ use crate::picker;
 pub(super) const ID: &str = "id";
 pub(super) const PRESET: &str = "preset";
 pub(super) const REVISION: &str = "revision";
+/// The button that saves without a test. As a checkbox, it could exceed a form's limit of parameters.
 const UNTESTED: &str = "untested";
 
 #[derive(Template)]
@@ -40,7 +41,6 @@ struct SourceFormPage {
     collapsed_sections: Vec<(String, Vec<FormInput>)>,
     /// Whether the form is shown again, for example by a picker's button. Its sections are then expanded.
     is_redisplay: bool,
-    skip_test_input: FormInput,
     form_errors: SourceFormErrors,
 }
 
@@ -177,10 +177,6 @@ impl SourceFormView {
             inputs,
             collapsed_sections,
             is_redisplay: request.is_redisplay(),
-            skip_test_input: FormInput {
-                kind: InputKind::Checkbox,
-                ..FormInput::single_line(UNTESTED, lang.text("source-untested"), "off")
-            },
             form: self,
             form_errors,
         };

@@ -22,6 +22,6 @@ pub(super) async fn show(
         mapping_preview::preview(&request_context(request), request.realm(), id, &SourceChange::default(), &user)
             .await
             .map_err(|error| request.page.store_error(error))?;
-    render(request, source, ActionOutput { key: None, user, preview: Some(result.map_err(|error| error.to_string())) })
-        .await
+    let preview = Some(result.map_err(|error| error.to_string()));
+    render(request, source, ActionOutput { user, preview, ..ActionOutput::default() }).await
 }

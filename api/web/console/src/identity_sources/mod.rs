@@ -10,6 +10,7 @@ mod form;
 mod hints;
 mod list;
 mod mapping_preview;
+mod sample;
 mod scim_keys;
 mod show;
 mod submit;

@@ -16,6 +16,7 @@ use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::{page, time_format};
 
+use super::sample::{self, SampleResult};
 use super::{fields, format_warnings, href, kind_label, load_source};
 use crate::path::IdPath;
 
@@ -28,6 +29,8 @@ pub(super) struct ActionOutput {
     pub(super) user: String,
     /// The preview, or the reason it failed.
     pub(super) preview: Option<Result<MappingPreview, String>>,
+    /// The first accounts that a directory would supply.
+    pub(super) sample: Option<SampleResult>,
 }
 
 #[derive(Template)]
@@ -191,5 +194,7 @@ pub(super) async fn show(
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
-    render(&request, load_source(&request, &path).await?.1, ActionOutput::default()).await
+    let (id, source) = load_source(&request, &path).await?;
+    let sample = sample::load(&request, &id, &source).await?;
+    render(&request, source, ActionOutput { sample, ..ActionOutput::default() }).await
 }

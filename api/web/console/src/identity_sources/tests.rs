@@ -1,12 +1,17 @@
 //! Tests of the identity source pages that need no external server.
 
+use std::collections::BTreeSet;
+
+use woad_http::limits::MAX_PARAMETERS;
 use woad_identity::users::group::{self, NewGroup};
-use woad_identity::{Caller, GroupId};
+use woad_identity::users::user::{self, Authority};
+use woad_identity::{Caller, GroupId, SourceId};
+use woad_identity_sources::SourceChange;
 use woad_identity_sources::source_setting::{PRESETS, SETTINGS, SettingType};
 use woad_ui::i18n::Lang;
 
 use super::fields;
-use crate::testing::{ConsoleFixture, PageExt, vo};
+use crate::testing::{BEN, ConsoleFixture, PageExt, vo};
 
 const NEW_PATH: &str = "/identity-managers/new";
 
@@ -46,6 +51,12 @@ async fn every_preset_has_a_submittable_form() {
             preset.id,
             response.text
         );
+        let elements = response.elements();
+        let form = elements.iter().skip_while(|element| element.get("action") != Some(NEW_PATH));
+        let names: BTreeSet<_> =
+            form.filter(|element| element.name != "button").filter_map(|element| element.get("name")).collect();
+        // A browser also sends the one button that was pressed.
+        assert!((1..MAX_PARAMETERS).contains(&names.len()), "{}: {names:?}", preset.id);
     }
 }
 
@@ -115,4 +126,24 @@ async fn group_picker_shows_the_form_again_without_saving() {
     assert_eq!(ada.get("/identity-managers/hr").await.status, 404);
     ada.submit_form_to(NEW_PATH, &picked, NEW_PATH, &fields[..3]).await;
     assert_eq!(ada.get("/identity-managers/hr/change").await.field_value("group_parent-picked"), "staff");
+}
+
+#[tokio::test]
+async fn paused_directory_is_sampled_only_for_administrators() {
+    let fixture = ConsoleFixture::new();
+    fixture.run_operation(|tx| user::grant_authority(tx, &vo(), BEN, Authority::Reader, &Caller::system()));
+    let values = [("servers", "ldaps://ldap.example"), ("base", "dc=lab"), ("enabled", "false")];
+    let values = values.map(|(name, value)| (name.to_owned(), Some(value.to_owned().into()))).into();
+    let change = SourceChange { preset: Some("openldap".into()), values, if_revision: None };
+    let id = SourceId::parse("lab").unwrap();
+    fixture.run_operation(|tx| woad_identity_sources::save(tx, &vo(), &id, &change, &Caller::system()));
+    // The fixture makes no outgoing requests.
+    let (path, failure) = ("/identity-managers/lab", "The directory could not be read.");
+    let ada = fixture.browser("ada");
+    let page = ada.get(path).await;
+    assert!(!page.contains_text(failure));
+    ada.post(path, &[("csrf", &page.field_value("csrf")), ("act", "dry-run")]).await;
+    assert!(ada.get(path).await.contains_text(failure));
+    let page = fixture.browser("ben").get(path).await;
+    assert!(page.status == 200 && !page.contains_text(failure));
 }

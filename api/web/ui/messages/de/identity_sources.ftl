@@ -209,3 +209,5 @@ source-urls = Beim Anbieter einzutragende URLs
 source-user-name = Benutzername
 source-email = E-Mail
 source-parent-hint = Wählen Sie eine Gruppe oder geben Sie den Namen einer neuen ein. Eine neue Quelle verwendet sonst ihre ID.
+source-sample = Konten nach dem Import
+source-sample-hint = Die ersten Benutzer des Verzeichnisses, wie sie hier erscheinen würden.

@@ -209,3 +209,5 @@ source-urls = URLs to enter at the provider
 source-user-name = Username
 source-email = Email
 source-parent-hint = Choose a group, or type the name of a new one. A new source uses its ID by default.
+source-sample = Accounts after the import
+source-sample-hint = The first users in the directory, as they would appear here.

@@ -209,3 +209,5 @@ source-urls = URL à saisir chez le fournisseur
 source-user-name = Nom d’utilisateur
 source-email = E-mail
 source-parent-hint = Choisissez un groupe ou saisissez un nouveau nom. Par défaut, une nouvelle source utilise son ID.
+source-sample = Comptes après l’importation
+source-sample-hint = Les premiers utilisateurs de l’annuaire, tels qu’ils apparaîtraient ici.

@@ -209,3 +209,5 @@ source-urls = URL da inserire presso il provider
 source-user-name = Nome utente
 source-email = Email
 source-parent-hint = Scelga un gruppo o digiti un nuovo nome. Altrimenti una nuova fonte usa il proprio ID.
+source-sample = Account dopo l’importazione
+source-sample-hint = I primi utenti della directory, come apparirebbero qui.
