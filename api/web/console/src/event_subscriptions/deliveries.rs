@@ -89,6 +89,12 @@ fn build_row(
     })
 }
 
+/// Returns the status code of a response, or the start of the error if there was no response.
+fn summarise_response(response: &str) -> String {
+    let status = response.get(..3).filter(|code| code.bytes().all(|byte| byte.is_ascii_digit()));
+    to_single_line(status.unwrap_or(response), 24)
+}
+
 /// Builds one page of the table. Consecutive failed attempts to deliver one event share a row.
 pub(super) fn build_table(
     request: &AuthenticatedRequest,
@@ -134,7 +140,7 @@ pub(super) fn build_table(
         let row = build_row(request, view, latest.position, &latest.event, latest.sent_ms)?;
         rows.push(DeliveryRow {
             badge: StatusBadge { tone, text: lang.text(key) },
-            summary: format!("{} · {effort}", to_single_line(&latest.response, 24)),
+            summary: format!("{} · {effort}", summarise_response(&latest.response)),
             toggle: Some((url(before, &toggled), latest.number)),
             body: row.body.filter(|_| subscription.kind == SubscriptionKind::Webhook),
             response: is_open.then(|| latest.response.clone()),

@@ -22,6 +22,7 @@ pub(super) fn is_enabled(subscription: &SubscriptionView) -> bool {
 
 pub(super) fn build_badge(lang: Lang, subscription: &SubscriptionView) -> StatusBadge {
     let (tone, key) = match subscription.state {
+        "on" if subscription.next_ms.is_some() => ("warn", "subscriptions-delayed"),
         "on" => ("good", "subscriptions-on"),
         "failing" => ("bad", "subscriptions-failing"),
         _ => ("warn", "subscriptions-off"),
@@ -37,6 +38,7 @@ pub(super) fn format_time_or_never(lang: Lang, time_ms: Option<u64>) -> String {
 pub(super) fn build_notice(lang: Lang, subscription: &SubscriptionView, backlog: &Backlog) -> Option<StatusNotice> {
     let with_time = |key, ms| lang.with(key, "time", time_format::format_date_time(lang, ms).text);
     let title = match (subscription.state, backlog.failing_since_ms) {
+        ("on", _) if subscription.next_ms.is_some() => lang.text("subscriptions-delayed-now"),
         ("on", _) => return None,
         ("failing", Some(ms)) => with_time("subscriptions-failing-since", ms),
         ("failing", None) => lang.text("subscriptions-failing-now"),

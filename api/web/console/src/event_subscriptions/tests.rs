@@ -190,3 +190,17 @@ async fn readers_see_no_controls_url_paths_or_event_contents() {
     ada.submit_form(PAGE, &post(&ada, "delete", &[]).await, &[]).await;
     assert_eq!(ada.get(PAGE).await.status, 404);
 }
+
+#[tokio::test]
+async fn rate_limited_delivery_is_shown_as_delayed() {
+    let fixture = ConsoleFixture::new();
+    let ada = create(&fixture, "user.suspend").await;
+    fixture.set_user_active(MIRA, false);
+    record(&fixture, DeliveryResult::Failed, "429 Too Many Requests");
+    let page = ada.get(PAGE).await;
+    for text in ["Delivery is delayed", "1 event is waiting", "Next attempt", "Retry now", "429 · 84 ms"] {
+        assert!(page.contains_text(text), "{text}: {}", page.text);
+    }
+    post(&ada, "on", &[]).await;
+    assert!(!ada.get(PAGE).await.contains_text("Delayed"));
+}

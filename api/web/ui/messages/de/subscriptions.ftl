@@ -127,3 +127,5 @@ subscriptions-event-granted = Rolle vergeben
 subscriptions-event-revoked = Rolle entzogen
 subscriptions-event-secret = Secret erneuert
 subscriptions-event-token = Token widerrufen
+subscriptions-delayed = Verzögert
+subscriptions-delayed-now = Die Zustellung verzögert sich

@@ -127,3 +127,5 @@ subscriptions-event-granted = Role granted
 subscriptions-event-revoked = Role revoked
 subscriptions-event-secret = Secret rotated
 subscriptions-event-token = Token revoked
+subscriptions-delayed = Delayed
+subscriptions-delayed-now = Delivery is delayed

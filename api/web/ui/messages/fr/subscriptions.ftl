@@ -127,3 +127,5 @@ subscriptions-event-granted = Rôle attribué
 subscriptions-event-revoked = Rôle révoqué
 subscriptions-event-secret = Secret renouvelé
 subscriptions-event-token = Jeton révoqué
+subscriptions-delayed = Retardé
+subscriptions-delayed-now = La livraison est retardée

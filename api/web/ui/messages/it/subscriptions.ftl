@@ -127,3 +127,5 @@ subscriptions-event-granted = Ruolo assegnato
 subscriptions-event-revoked = Ruolo revocato
 subscriptions-event-secret = Segreto rinnovato
 subscriptions-event-token = Token revocato
+subscriptions-delayed = In ritardo
+subscriptions-delayed-now = La consegna è in ritardo
