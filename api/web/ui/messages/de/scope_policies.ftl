@@ -247,3 +247,4 @@ policy-numbered = Scope-Richtlinie { $number }
 policy-choose-user = Wählen Sie einen Benutzer.
 policy-scope-many-clients = Es gibt zu viele Anwendungen, um zu prüfen, welche ihn haben.
 app-policies-roles = Rollen
+app-policies-start = Richtlinien für eine Anwendung schreiben

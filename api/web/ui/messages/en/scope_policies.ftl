@@ -247,3 +247,4 @@ policy-numbered = Scope policy { $number }
 policy-choose-user = Choose a user.
 policy-scope-many-clients = There are too many applications to check which of them have it.
 app-policies-roles = Roles
+app-policies-start = Write policies for an application

@@ -247,3 +247,4 @@ policy-numbered = Politique de scopes { $number }
 policy-choose-user = Choisissez un utilisateur.
 policy-scope-many-clients = Il y a trop d’applications pour vérifier lesquelles l’ont.
 app-policies-roles = Rôles
+app-policies-start = Écrire des politiques pour une application

@@ -247,3 +247,4 @@ policy-numbered = Policy degli scope { $number }
 policy-choose-user = Scelga un utente.
 policy-scope-many-clients = Ci sono troppe applicazioni per verificare quali lo hanno.
 app-policies-roles = Ruoli
+app-policies-start = Scrivi le policy per un’applicazione

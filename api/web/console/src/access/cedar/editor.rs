@@ -20,12 +20,12 @@ use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::{client_summary, page, time_format, urls};
 
-use super::{FILES, example, find_file, list};
+use super::{FILES, MAX_EDITABLE_BYTES, example, find_file, fits_editor, list};
 use crate::clients;
 use crate::panel::{self, cell_text, field_value, optional_input};
 
-/// The maximum total size in bytes of files that a page shows and that still fit into a form once encoded.
-const MAX_EDITABLE_BYTES: usize = 20_000;
+/// Browsers cut pasted text at this length. It exceeds what can be saved, so that cut policies never take effect.
+const MAX_FIELD_LENGTH: usize = MAX_EDITABLE_BYTES + 10_000;
 /// The number of affected users, and of roles, that the page lists.
 const MAX_LISTED: usize = 25;
 
@@ -63,7 +63,7 @@ struct CedarEditorPage {
 /// Returns whether all files fit into the form.
 fn is_editable(stored: &PolicySetFiles) -> bool {
     let edited = FILES.iter().filter_map(|(suffix, ..)| find_file(stored, suffix)).count();
-    edited == stored.files.len() && stored.files.values().map(String::len).sum::<usize>() <= MAX_EDITABLE_BYTES
+    edited == stored.files.len() && fits_editor(stored.files.values())
 }
 
 fn build_preview(lang: Lang, table: &ReportTable) -> ChangePreview {
@@ -115,7 +115,12 @@ pub(super) async fn render(
             trial_url: urls::build("/access/policies/try", &[("application", id)]),
             can_manage: request.has_permission(view, Permission::Administer)?,
             base_version: request.form().get("version").map_or_else(|| stored.version.to_string(), str::to_owned),
-            inputs: files.map(|((_, _, field, keys), text)| optional_input(lang, field, keys, text)).collect(),
+            inputs: files
+                .map(|((_, _, field, keys), text)| FormInput {
+                    max_length: MAX_FIELD_LENGTH,
+                    ..optional_input(lang, field, keys, text)
+                })
+                .collect(),
             roles,
             preview: changes.as_ref().map(|table| build_preview(lang, table)),
             versions: versions

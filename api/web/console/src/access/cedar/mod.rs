@@ -10,6 +10,7 @@ pub(super) mod trial;
 mod tests;
 
 use woad_authorization::policy::PolicySetFiles;
+use woad_ui::html::escape_text;
 use woad_ui::urls;
 
 const PATH: &str = "/access/policies";
@@ -19,6 +20,13 @@ const FILES: [(&str, &str, &str, [&str; 2]); 3] = [
     (".cedar", "policies.cedar", "lines-policies", ["app-policies-rules", "app-policies-hint"]),
     (".json", "tests.json", "lines-tests", ["app-policies-tests", "app-policies-tests-hint"]),
 ];
+
+/// The maximum total size of the files in the editor, in bytes of HTML.
+const MAX_EDITABLE_BYTES: usize = 55_000;
+
+fn fits_editor<'a>(texts: impl Iterator<Item = &'a String>) -> bool {
+    texts.map(|text| escape_text(text).len()).sum::<usize>() <= MAX_EDITABLE_BYTES
+}
 
 fn href(client_id: &str) -> String {
     urls::build(PATH, &[("application", client_id)])

@@ -3,7 +3,7 @@
 use axum::response::Response;
 use woad_authorization::policy::{self, PolicyChange, PolicySetFiles};
 use woad_authorization::report::{PolicySimulation, ReportTable};
-use woad_http::page::PageCall;
+use woad_http::page::UploadCall;
 use woad_http::{Services, run_blocking};
 use woad_identity::DomainError;
 use woad_identity::access::Permission;
@@ -14,7 +14,7 @@ use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 
 use super::editor::render;
-use super::{FILES, find_file, href};
+use super::{FILES, find_file, fits_editor, href};
 use crate::panel::{self, field_value};
 
 /// Places an error at the field of its file, and quotes the line that it mentions.
@@ -35,6 +35,10 @@ fn to_form_errors(request: &AuthenticatedRequest, error: &DomainError) -> FormEr
     FormErrors::single(field, lang.with("denied-because", "reason", quote_line().unwrap_or_else(|| reason.to_owned())))
 }
 
+fn submitted_file(request: &AuthenticatedRequest, field: &str) -> Option<String> {
+    panel::optional_value(request, field).map(|text| text.replace("\r\n", "\n") + "\n")
+}
+
 /// Saves the submitted policies, or runs them as a dry run.
 async fn apply(
     request: &AuthenticatedRequest,
@@ -53,7 +57,7 @@ async fn apply(
         let before = PolicySetFiles::read_for_change(view, realm, id, &change, caller)?;
         for (suffix, default_name, field, _) in FILES.iter().filter(|_| change.from_version.is_none()) {
             let name = find_file(&before[0], suffix).map_or(*default_name, |(name, _)| name);
-            change.files.insert(name.to_owned(), panel::optional_value(request, field).map(|text| text + "\n"));
+            change.files.insert(name.to_owned(), submitted_file(request, field));
         }
         Ok((change, before))
     });
@@ -73,13 +77,18 @@ async fn apply(
     }
 }
 
-pub(in crate::access) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let request = AuthenticatedRequest::for_form(services, call).await?;
+pub(in crate::access) async fn submit(services: Services, call: UploadCall) -> Result<Response, PageError> {
+    let request = AuthenticatedRequest::for_form(services, call.page).await?;
     let lang = request.lang();
     let id = field_value(&request, "name");
     let action = panel::submitted_action(&request);
     if !matches!(action, "save" | "rollback") {
         return render(&request, id, None, FormErrors::empty()).await;
+    }
+    let texts = FILES.map(|(_, _, field, _)| submitted_file(&request, field));
+    if !fits_editor(texts.iter().flatten()) {
+        let errors = FormErrors::single("lines-policies", lang.text("app-policies-large"));
+        return render(&request, id, None, errors).await;
     }
     match apply(&request, id).await? {
         Ok(None) => request.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("panel-saved"))).await,

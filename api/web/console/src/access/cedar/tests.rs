@@ -29,6 +29,7 @@ async fn example_is_valid_with_and_without_a_role() {
         let fixture = setup(role);
         let ada = fixture.browser("ada");
         let texts = example::build_files(role);
+        assert!(ada.get("/access/policies").await.contains_text(EDITOR), "a client without policies is offered");
         let page = ada.get(EDITOR).await;
         assert!(texts.iter().all(|text| page.contains_text(text)), "{}", page.text);
         let saved = save(&ada, &texts).await;
@@ -80,4 +81,19 @@ async fn readers_can_try_a_request_and_members_cannot() {
     assert_eq!(fixture.browser("mira").get(&read).await.status, 403);
     fixture.set_user_active(MIRA, false);
     assert!(ben.get(&read).await.contains_text("The user cannot sign in."));
+}
+
+#[tokio::test]
+async fn editor_saves_only_what_it_can_show_again() {
+    let fixture = setup(None);
+    let ada = fixture.browser("ada");
+    for (comments, status) in [(6_000, 400), (5_000, 303)] {
+        let mut texts = example::build_files(None);
+        texts[1].push_str(&"\r\n// (note)".repeat(comments));
+        let response = save(&ada, &texts).await;
+        assert_eq!(response.status, status);
+        assert_eq!(response.text.contains("(note)"), status == 400, "rejected text stays in the form");
+    }
+    let page = ada.get(EDITOR).await;
+    assert!(page.contains_text("(note)") && page.text.len() < 100 * 1024);
 }
