@@ -9,6 +9,8 @@ use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::form_fields::PRESERVED_FIELD;
+use woad_ui::html::plain;
+use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
@@ -16,6 +18,10 @@ use woad_ui::page;
 
 use super::tabs::{AccessTab, TabLink, tabs};
 use crate::picker;
+
+/// The total size of the details that a page shows, including the markup around each line.
+const MAX_DETAIL_BYTES: usize = 60_000;
+const LINE_MARKUP_BYTES: usize = 150;
 
 /// The decision on a request.
 pub(super) struct DecisionView {
@@ -25,6 +31,23 @@ pub(super) struct DecisionView {
     pub(super) denial: Option<String>,
     /// The details, each with its tone.
     pub(super) lines: Vec<(&'static str, Safe<String>)>,
+}
+
+impl DecisionView {
+    /// Replaces the details that do not fit on a page with their number.
+    fn shorten(mut self, lang: Lang) -> Self {
+        let total = self.lines.len();
+        let mut bytes = 0;
+        self.lines.retain(|(_, line)| {
+            bytes += line.0.len() + LINE_MARKUP_BYTES;
+            bytes <= MAX_DETAIL_BYTES
+        });
+        let omitted = total - self.lines.len();
+        if omitted != 0 {
+            self.lines.push(("info", plain(&lang.with("policy-more-scopes", "number", lang.format_number(omitted)))));
+        }
+        self
+    }
 }
 
 /// The form that describes a request.
@@ -67,7 +90,7 @@ pub(super) async fn render(
     let layout = layout.await?;
     picker::populate(request, &mut form.inputs).await?;
     let (decision, errors) = match result.transpose() {
-        Ok(decision) => (decision, FormErrors::empty()),
+        Ok(decision) => (decision.map(|decision| decision.shorten(request.lang())), FormErrors::empty()),
         Err(errors) => (None, errors),
     };
     let failed = !errors.is_empty();

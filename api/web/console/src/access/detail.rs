@@ -29,6 +29,8 @@ pub(super) struct DetailView {
     pub(super) heading: String,
     /// Additional lines of HTML. Empty ones are omitted.
     pub(super) notes: Vec<String>,
+    /// The labels and values of settings that cannot be edited.
+    pub(super) facts: Vec<(String, Safe<String>)>,
     /// The URL of the parent list, and the message key for the link to it.
     pub(super) back_link: (&'static str, &'static str),
     /// The URL to which the form is submitted.
@@ -36,7 +38,7 @@ pub(super) struct DetailView {
     pub(super) hidden_fields: Vec<(&'static str, String)>,
     /// The form's inputs; empty if the page is read-only.
     pub(super) inputs: Vec<FormInput>,
-    /// The collapsed inputs. `more_now` summarises their current values.
+    /// The collapsed inputs. `collapsed_summary` summarises their current values.
     pub(super) collapsed_inputs: Vec<FormInput>,
     pub(super) collapsed_summary: String,
     /// The message key for the submit button.

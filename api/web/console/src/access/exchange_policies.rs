@@ -20,7 +20,7 @@ use woad_ui::error::PageError;
 use woad_ui::html::{escape_text, isolate, message_with_html};
 use woad_ui::i18n::Lang;
 
-use super::html::{code_html, format_scopes, strip_html, user_text_html};
+use super::html::{ListedScopes, code_html, format_scopes, short_note_html, strip_html};
 use super::list::{self, ListConfig, ListRow};
 use super::tabs::AccessTab;
 
@@ -73,11 +73,15 @@ pub(super) fn describe(
 }
 
 /// Describes the scopes to which a policy applies, as lines of HTML. Returns no lines if it applies to all scopes.
-pub(super) fn describe_scopes(lang: Lang, fields: &ExchangePolicyFields) -> Vec<String> {
+pub(super) fn describe_scopes(lang: Lang, fields: &ExchangePolicyFields, listed: ListedScopes) -> Vec<String> {
     let describe_rule = |rule: PolicyRule, key: &str| {
         let rules: Vec<&ScopeRule> = fields.scopes.iter().filter(|scope_rule| scope_rule.rule == rule).collect();
-        let scope_list =
-            format_scopes(lang, rule, rules.iter().map(|scope_rule| (scope_rule.matching, scope_rule.scope.as_str())));
+        let scope_list = format_scopes(
+            lang,
+            rule,
+            rules.iter().map(|scope_rule| (scope_rule.matching, scope_rule.scope.as_str())),
+            listed,
+        );
         (!rules.is_empty()).then(|| message_with_html(lang, key, &[("what", scope_list)]).0)
     };
     let permitted_scopes_text = describe_rule(PolicyRule::Permit, "policy-exchange-only");
@@ -108,17 +112,23 @@ fn build_row(
     fields: &ExchangePolicyFields,
 ) -> Result<ListRow, AbortError> {
     let description = describe(lang, reader, fields)?;
-    let mut notes = describe_scopes(lang, fields);
+    let mut notes = describe_scopes(lang, fields, ListedScopes::First);
     let cells = vec![
         fields.rule.name().to_owned(),
         selector_cell(&fields.origin),
         selector_cell(&fields.destination),
         strip_html(&description),
-        strip_html(&notes.join(" ")),
+        strip_html(&describe_scopes(lang, fields, ListedScopes::All).join(" ")),
         fields.description.clone(),
     ];
-    notes.push(user_text_html(&fields.description));
-    Ok(ListRow { text: description, href: Some(href(id)), notes, rule: Some(fields.rule), cells })
+    notes.push(short_note_html(&fields.description));
+    Ok(ListRow {
+        text: description,
+        href: Some(href(id)),
+        notes,
+        badges: vec![list::rule_badge(lang, fields.rule)],
+        cells,
+    })
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {

@@ -29,7 +29,8 @@ use woad_ui::picker::PickerKind;
 
 use super::detail::{self, DetailView, submitted_form, with_undo_fields};
 use super::exchange_policies::{describe, describe_scopes, href};
-use super::html::{strip_html, user_text_html};
+use super::html::{ListedScopes, strip_html, user_text_html};
+use super::list::rule_badge;
 use super::scope_policy_form::{
     MATCHING, NOTE, RULE, SCOPES, note_input, parse_scopes, rule_input, scope_error_message, scope_inputs,
 };
@@ -220,6 +221,20 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
         .await
 }
 
+fn list_facts(lang: Lang, fields: &ExchangePolicyFields) -> Vec<(String, Safe<String>)> {
+    let scopes = if fields.scopes.is_empty() {
+        escape_text(&lang.text("policy-all-scopes"))
+    } else {
+        describe_scopes(lang, fields, ListedScopes::All).join(" ")
+    };
+    let facts = [
+        ("policy-rule", escape_text(&rule_badge(lang, fields.rule).1)),
+        ("policy-scopes", scopes),
+        ("policy-note", user_text_html(&fields.description)),
+    ];
+    facts.into_iter().filter(|(_, html)| !html.is_empty()).map(|(key, html)| (lang.text(key), Safe(html))).collect()
+}
+
 pub(super) async fn show(
     services: Services,
     WithPath(call, path): WithPath<PageCall, IdPath>,
@@ -232,7 +247,7 @@ pub(super) async fn show(
         Ok(found.as_ref().map(|(sentence, _, fields)| DetailView {
             title: strip_html(sentence),
             heading: sentence.clone(),
-            notes: describe_scopes(lang, fields).into_iter().chain([user_text_html(&fields.description)]).collect(),
+            facts: list_facts(lang, fields),
             back_link: LIST_LINK,
             action: href(id),
             delete_label: can_edit.then(|| lang.text("policy-delete") + "…"),

@@ -1,11 +1,23 @@
 //! Formats scopes for use in sentences. All strings here are HTML; [`strip_html`] converts them to plain text.
 
+use woad_identity::text::to_single_line;
 use woad_identity::tokens::scope_policy::{MatchingPolicy, PolicyRule};
 use woad_ui::html::{escape_text, isolate, message_with_html};
 use woad_ui::i18n::Lang;
 
 /// The maximum number of scopes listed in a sentence. The policy's page shows all of them.
 const MAX_LISTED_SCOPES: usize = 5;
+/// The total length in bytes up to which a sentence lists more than one scope.
+const MAX_LISTED_BYTES: usize = 200;
+/// The number of characters of a policy's note that a list shows.
+const MAX_NOTE_CHARS: usize = 120;
+
+/// Which of a policy's scopes a sentence lists.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum ListedScopes {
+    First,
+    All,
+}
 
 /// Formats a machine-readable value, such as a scope, as a `code` element.
 pub(super) fn code_html(text: &str) -> String {
@@ -15,6 +27,11 @@ pub(super) fn code_html(text: &str) -> String {
 /// Formats user-supplied text as HTML. Empty text stays empty.
 pub(super) fn user_text_html(text: &str) -> String {
     if text.is_empty() { String::new() } else { isolate(text) }
+}
+
+/// Formats the start of a policy's note as HTML.
+pub(super) fn short_note_html(note: &str) -> String {
+    user_text_html(&to_single_line(note, MAX_NOTE_CHARS))
 }
 
 /// Removes the markup from HTML that we generated, for use in CSV files, searches, titles and outcome messages.
@@ -42,10 +59,20 @@ pub(super) fn format_scopes<'a>(
     lang: Lang,
     rule: PolicyRule,
     scopes: impl ExactSizeIterator<Item = (MatchingPolicy, &'a str)>,
+    listed: ListedScopes,
 ) -> String {
-    let hidden_count = scopes.len().saturating_sub(MAX_LISTED_SCOPES);
-    let mut items: Vec<String> =
-        scopes.take(MAX_LISTED_SCOPES).map(|(matching, text)| format_scope(lang, matching, text)).collect();
+    let total = scopes.len();
+    let mut items = Vec::new();
+    let mut bytes = 0;
+    for (matching, text) in scopes {
+        bytes += text.len();
+        let is_full = items.len() == MAX_LISTED_SCOPES || (bytes > MAX_LISTED_BYTES && !items.is_empty());
+        if is_full && listed == ListedScopes::First {
+            break;
+        }
+        items.push(format_scope(lang, matching, text));
+    }
+    let hidden_count = total - items.len();
     if hidden_count > 0 {
         items.push(escape_text(&lang.with("policy-more-scopes", "number", lang.format_number(hidden_count))));
     }

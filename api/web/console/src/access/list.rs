@@ -14,6 +14,7 @@ use woad_identity::tokens::scope_policy::PolicyRule;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::html::escape_text;
+use woad_ui::i18n::Lang;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::pagination::{self, Pagination};
@@ -32,8 +33,8 @@ pub(super) struct ListRow {
     pub(super) href: Option<String>,
     /// Additional lines of HTML. Empty ones are omitted.
     pub(super) notes: Vec<String>,
-    /// The effect, if the row is a policy.
-    pub(super) rule: Option<PolicyRule>,
+    /// The tone and text of each badge.
+    pub(super) badges: Vec<(&'static str, String)>,
     /// The row as plain text, for the search and the CSV export.
     pub(super) cells: Vec<String>,
 }
@@ -78,18 +79,26 @@ struct ListRowView {
     text: Safe<String>,
     href: Option<String>,
     notes: Vec<Safe<String>>,
-    rule: Option<PolicyRule>,
+    badges: Vec<(&'static str, String)>,
 }
 
 impl From<ListRow> for ListRowView {
     fn from(row: ListRow) -> Self {
-        let ListRow { text, href, notes, rule, .. } = row;
+        let ListRow { text, href, notes, badges, .. } = row;
         Self {
             text: Safe(text),
             href,
             notes: notes.into_iter().filter(|note| !note.is_empty()).map(Safe).collect(),
-            rule,
+            badges,
         }
+    }
+}
+
+/// Returns the tone and text that stand for a policy's effect.
+pub(super) fn rule_badge(lang: Lang, rule: PolicyRule) -> (&'static str, String) {
+    match rule {
+        PolicyRule::Permit => ("good", lang.text("policy-rule-permit")),
+        PolicyRule::Deny => ("bad", lang.text("policy-rule-deny")),
     }
 }
 

@@ -24,6 +24,8 @@ mod scopes;
 pub(crate) mod tabs;
 
 #[cfg(test)]
+mod limits_test;
+#[cfg(test)]
 mod tests;
 
 use woad_http::{Route, Services};

@@ -8,7 +8,7 @@ use woad_identity::users::user::User;
 use woad_ui::html::{isolate, message_with_html};
 use woad_ui::i18n::Lang;
 
-use super::html::format_scopes;
+use super::html::{ListedScopes, format_scopes};
 
 /// Formats a user so that they cannot be confused with a namesake: "Mira Vogt (mira)".
 pub(super) fn user_label(row: &User) -> String {
@@ -55,7 +55,12 @@ pub(super) fn describe_with_name(lang: Lang, name: &str, fields: &PolicyFields) 
         (UserSelector::Account(_), PolicyRule::Deny, None) => "policy-user-not-any",
     };
     let scope_names = fields.scopes.as_deref().unwrap_or_default().iter();
-    let scope_list = format_scopes(lang, fields.rule, scope_names.map(|scope| (fields.matching, scope.as_str())));
+    let scope_list = format_scopes(
+        lang,
+        fields.rule,
+        scope_names.map(|scope| (fields.matching, scope.as_str())),
+        ListedScopes::First,
+    );
     let mut sentence = message_with_html(lang, key, &[("what", scope_list), ("name", isolate(name))]).0;
     if fields.block_parents {
         sentence = format!("{sentence} {}", message_with_html(lang, "policy-parents-blocked", &[]).0);

@@ -13,7 +13,7 @@ use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::i18n::Lang;
 
-use super::html::user_text_html;
+use super::html::short_note_html;
 use super::list::{self, ListConfig, ListRow};
 use super::policy_text::{describe_with_name, subject_name};
 use super::tabs::AccessTab;
@@ -64,8 +64,8 @@ fn build_row(
     Ok(ListRow {
         text: describe_with_name(lang, &name, &fields),
         href: Some(href(id)),
-        notes: vec![user_text_html(&fields.description)],
-        rule: Some(fields.rule),
+        notes: vec![short_note_html(&fields.description)],
+        badges: vec![list::rule_badge(lang, fields.rule)],
         cells: vec![
             fields.rule.name().to_owned(),
             selector_kind(fields.selector).to_owned(),

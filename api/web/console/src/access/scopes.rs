@@ -11,7 +11,7 @@ use woad_identity::tokens::realm_scope::{self, KnownScope, NewRealmScope, RealmS
 use woad_identity::tokens::scope::system::{SYSTEM_SCOPES, ScopePrivilege, SystemScope};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
-use woad_ui::html::{escape_text, message_with_html};
+use woad_ui::html::message_with_html;
 use woad_ui::i18n::Lang;
 use woad_ui::scopes::{CustomScopeDescriptions, describe};
 
@@ -64,14 +64,19 @@ impl ScopeEntry {
     }
 }
 
+/// Returns the message keys of the badge and the description of each flag that is set on a scope.
+fn list_flags(scope: &NewRealmScope) -> impl Iterator<Item = [&'static str; 2]> + use<> {
+    let flags = [
+        (scope.restricted, ["policy-badge-restricted", "policy-scope-restricted"]),
+        (scope.default, ["policy-badge-default", "policy-scope-default"]),
+        (scope.path, ["policy-badge-path", "policy-scope-path"]),
+    ];
+    flags.into_iter().filter(|(enabled, _)| *enabled).map(|(_, keys)| keys)
+}
+
 /// Describes the flags that are set on a scope, as plain text.
 pub(super) fn describe_flags(lang: Lang, scope: &NewRealmScope) -> Vec<String> {
-    let flags = [
-        (scope.restricted, "policy-scope-restricted"),
-        (scope.default, "policy-scope-default"),
-        (scope.path, "policy-scope-path"),
-    ];
-    flags.into_iter().filter(|(enabled, _)| *enabled).map(|(_, key)| lang.text(key)).collect()
+    list_flags(scope).map(|[_, description]| lang.text(description)).collect()
 }
 
 /// Lists all scopes of the realm, including the built-in ones.
@@ -101,13 +106,14 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         Ok(list_scopes(view, request.realm())?.into_iter().map(with_description).collect())
     };
     let build_row = |_: ReadAccess<'_, View<'_>>, (entry, description): (ScopeEntry, String), can_edit: bool| {
-        let flags = describe_flags(lang, &entry.fields()).join(" ");
+        let fields = entry.fields();
+        let flags = describe_flags(lang, &fields).join(" ");
         Ok(ListRow {
             text: code_html(&entry.scope.value),
             href: (can_edit && entry.can_change()).then(|| format!("/access/scopes/{}", entry.key())),
-            cells: vec![entry.scope.value, strip_html(&description), flags.clone()],
-            notes: vec![description, escape_text(&flags)],
-            rule: None,
+            cells: vec![entry.scope.value, strip_html(&description), flags],
+            notes: vec![description],
+            badges: list_flags(&fields).map(|[badge, _]| ("", lang.text(badge))).collect(),
         })
     };
     list::show(&request, &LIST_CONFIG, load_entries, build_row).await

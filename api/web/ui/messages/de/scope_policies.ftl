@@ -248,3 +248,7 @@ policy-choose-user = Wählen Sie einen Benutzer.
 policy-scope-many-clients = Es gibt zu viele Anwendungen, um zu prüfen, welche ihn haben.
 app-policies-roles = Rollen
 app-policies-start = Richtlinien für eine Anwendung schreiben
+policy-all-scopes = Alle Scopes
+policy-badge-restricted = Eingeschränkt
+policy-badge-default = Standard
+policy-badge-path = Mit Pfad

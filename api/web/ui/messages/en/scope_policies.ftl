@@ -248,3 +248,7 @@ policy-choose-user = Choose a user.
 policy-scope-many-clients = There are too many applications to check which of them have it.
 app-policies-roles = Roles
 app-policies-start = Write policies for an application
+policy-all-scopes = All scopes
+policy-badge-restricted = Restricted
+policy-badge-default = Default
+policy-badge-path = With path

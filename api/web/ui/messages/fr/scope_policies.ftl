@@ -248,3 +248,7 @@ policy-choose-user = Choisissez un utilisateur.
 policy-scope-many-clients = Il y a trop d’applications pour vérifier lesquelles l’ont.
 app-policies-roles = Rôles
 app-policies-start = Écrire des politiques pour une application
+policy-all-scopes = Tous les scopes
+policy-badge-restricted = Restreint
+policy-badge-default = Par défaut
+policy-badge-path = Avec chemin

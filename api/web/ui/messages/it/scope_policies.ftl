@@ -248,3 +248,7 @@ policy-choose-user = Scelga un utente.
 policy-scope-many-clients = Ci sono troppe applicazioni per verificare quali lo hanno.
 app-policies-roles = Ruoli
 app-policies-start = Scrivi le policy per un’applicazione
+policy-all-scopes = Tutti gli scope
+policy-badge-restricted = Riservato
+policy-badge-default = Predefinito
+policy-badge-path = Con percorso

@@ -1,0 +1,34 @@
+//! Tests of the policy pages with the longest input that they accept.
+
+use woad_identity::Caller;
+use woad_identity::tokens::scope_policy::{self, MAX_DESCRIPTION, PolicyFields};
+
+use crate::testing::{ConsoleFixture, PageExt as _, vo};
+
+#[tokio::test]
+async fn pages_stay_small_with_long_policies_and_many_scopes() {
+    let fixture = ConsoleFixture::new();
+    fixture.insert_robot_client();
+    for policy in 0..100 {
+        let scopes = Some((0..6).map(|scope| format!("{policy:x<254}{scope}")).collect());
+        let fields = PolicyFields { scopes, description: "n".repeat(MAX_DESCRIPTION), ..PolicyFields::permit_all() };
+        fixture.run_operation(|tx| scope_policy::create(tx, &vo(), &fields, &Caller::system()));
+    }
+    let scopes: Vec<String> = (0..500).map(|number| format!("s{number}")).collect();
+    let check = format!("/access/why?application=robot&scopes={}", scopes.join("+"));
+    for path in ["/access?rows=100", check.as_str()] {
+        let page = fixture.browser("ada").get(path).await;
+        assert!(page.status == 200 && page.text.len() < 100 * 1024, "{path}: {}", page.text.len());
+    }
+}
+
+#[tokio::test]
+async fn exchange_policy_shows_all_scopes_of_a_pasted_list() {
+    let fixture = ConsoleFixture::new();
+    let ada = fixture.browser("ada");
+    let fields = [("rule", "PERMIT"), ("lines-scopes", "a, b; c d\r\ne f,g seventh")];
+    assert_eq!(ada.open_and_submit("/access/exchange/new", &fields).await.status, 303);
+    assert!(ada.get("/access/exchange/1").await.contains_text("seventh"));
+    assert!(ada.get("/access/exchange?search=seventh").await.contains_text("and 2 more"));
+    assert!(ada.get("/access/exchange?as=csv").await.text.contains("Only for a, b, c, d, e, f,g and seventh."));
+}
