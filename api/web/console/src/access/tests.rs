@@ -134,7 +134,7 @@ fn each_kind_of_scope_policy_has_a_sentence() {
             "Mira (mira)",
             pattern,
             "compute\\..*",
-            "Mira (mira) may use scopes that fit compute\\..*.",
+            "Mira (mira) may use scopes that match compute\\..*.",
             "Mira (mira) darf Berechtigungen nach dem Muster compute\\..* nutzen.",
         ),
         (deny, user, "<b>", equal, "email", "<b> may not use email.", "<b> darf nicht email nutzen."),
@@ -224,7 +224,7 @@ async fn deleting_policy_shows_number_of_affected_users() {
         .post(&rule_path(2), &[("act", "delete"), ("csrf", &ada.get(&rule_path(2)).await.field_value("csrf"))])
         .await;
     assert!(
-        prompt.contains_text("1 user can't use that any more, unless another policy allows it."),
+        prompt.contains_text("1 user will lose these scopes, unless another policy permits them."),
         "{}",
         prompt.text
     );
@@ -233,7 +233,7 @@ async fn deleting_policy_shows_number_of_affected_users() {
     let first = ada
         .post(&rule_path(1), &[("act", "delete"), ("csrf", &ada.get(&rule_path(1)).await.field_value("csrf"))])
         .await;
-    assert!(first.contains_text("No policy is left then that allows anything"));
+    assert!(first.contains_text("No permit policy will remain"));
     let deleted = ada.submit_form_to(&rule_path(1), &first, "/access", &[]).await;
     let list = follow_redirect(&ada, deleted).await;
     assert!(list.contains_text("There is no policy yet"));
@@ -363,7 +363,7 @@ async fn users_see_realm_defined_scope_descriptions() {
     let undone = ada.submit_form_to("/access/scopes", &list, "/access/scopes/email", &[]).await;
     assert!(page_text(&follow_redirect(&ada, undone).await).contains("It can see your e-mail address."));
     let power = ada.open_and_submit("/access/scopes/new", &[("scope", "scim:all"), ("words", "x")]).await;
-    assert!(power.contains_text("Scopes that begin so give power over accounts."));
+    assert!(power.contains_text("This prefix is reserved for administrative scopes."));
     assert!(!list.text.contains("/access/scopes/scim:read"), "this scope has no link to a detail page");
 }
 

@@ -8,7 +8,7 @@ policy-intro = A user gets a scope only if a policy permits it. Policies for a u
 policy-add = Add a policy
 policy-count =
     { $count ->
-        [0] No policy has these words.
+        [0] No matching policies
         [one] 1 policy
        *[other] { $number } policies
     }
@@ -33,7 +33,7 @@ policy-gone-group = a deleted group
 policy-or = { $items } or { $last }
 policy-below = { $scope } below { $path }
 policy-any-path = { $scope } with any path
-policy-like = scopes that fit { $pattern }
+policy-like = scopes that match { $pattern }
 policy-more-scopes = { $number } more
 
 # The scope policy detail page and form.
@@ -52,9 +52,9 @@ policy-scopes-hint = One per line, such as storage.read:/data. Leave empty for a
 policy-matching = Matching
 policy-matching-equal = Exactly as written
 policy-matching-path = With everything below
-policy-matching-path-hint = storage.read:/data means /data/raw as well.
+policy-matching-path-hint = storage.read:/data also covers /data/raw.
 policy-matching-pattern = As patterns
-policy-matching-pattern-hint = Regular expressions that fit the whole scope.
+policy-matching-pattern-hint = Regular expressions that match the whole scope.
 policy-note = Note
 policy-note-hint = Tells other administrators why this policy exists.
 policy-save = Save the policy
@@ -65,52 +65,52 @@ policy-no-application = Choose an application from the matches for “{ $text }�
 policy-no-subject = Choose the group or the user.
 policy-both = This does not match your choice under “Applies to”. Remove it, or change that choice.
 policy-choose = Please choose one.
-policy-bad-scope = “{ $scope }” can't be a scope.
+policy-bad-scope = “{ $scope }” is not a valid scope.
 policy-bad-path = “{ $scope }” needs a path, as in storage.read:/data.
-policy-bad-pattern = “{ $scope }” is no pattern, or too large a one.
-policy-scopes-needed = Name the scopes: only “exactly as written” can mean all.
-policy-too-many-scopes = These are too many scopes for one policy.
-policy-bad-note = The note is too long, or has characters that don't show.
-policy-same = Another policy says the same.
-policy-too-many = There are as many policies, or patterns in them, as there can be. Delete one first.
-policy-clash = Somebody else has changed this policy meanwhile. It says now: “{ $rule }” Save again to replace it.
+policy-bad-pattern = “{ $scope }” is not a valid regular expression, or is too complex.
+policy-scopes-needed = Enter at least one scope, or select “Exactly as written” to cover all scopes.
+policy-too-many-scopes = This policy has too many scopes. Split it into several policies.
+policy-bad-note = The note is too long or contains invisible characters.
+policy-same = An equivalent policy already exists.
+policy-too-many = The limit of policies or regular expressions has been reached. Delete a policy first.
+policy-clash = Another administrator has changed this policy. It now says: “{ $rule }” Save again to replace it.
 policy-done = Now in effect: { $rule }
 policy-done-deleted = Deleted: { $rule }
-policy-gone = It was deleted already.
+policy-gone = It has already been deleted.
 
 # Confirmation before a scope policy is deleted.
 policy-delete-title = Delete this policy?
 policy-loses =
     { $count ->
-        [one] 1 user can't use that any more, unless another policy allows it.
-       *[other] { $number } users can't use that any more, unless another policy allows it.
+        [one] 1 user will lose these scopes, unless another policy permits them.
+       *[other] { $number } users will lose these scopes, unless another policy permits them.
     }
 policy-gains =
     { $count ->
-        [one] 1 user can use that then, if another policy allows it.
-       *[other] { $number } users can use that then, if another policy allows it.
+        [one] 1 user will gain these scopes, if another policy permits them.
+       *[other] { $number } users will gain these scopes, if another policy permits them.
     }
 policy-more-than = More than { $number }
-policy-last = No policy is left then that allows anything: applications learn who somebody is, and nothing else.
+policy-last = No permit policy will remain, so users will get only the scope openid.
 
 # Scopes.
 policy-scopes-intro = Users see these descriptions when an application requests a scope.
 policy-scopes-add = Add a scope
 policy-scopes-count =
     { $count ->
-        [0] No scope has these words.
+        [0] No matching scopes
         [one] 1 scope
        *[other] { $number } scopes
     }
 policy-scopes-search = Scope name or description
 policy-scopes-file = scopes
-policy-scope-restricted = Only administrators give it to applications.
-policy-scope-default = New applications have it.
-policy-scope-path = A path follows it.
-policy-scope-plain = Applications have it when somebody gives it to them.
+policy-scope-restricted = Only administrators can assign it to applications.
+policy-scope-default = New applications get it by default.
+policy-scope-path = It takes a path.
+policy-scope-plain = It must be assigned to each application.
 policy-scope-new-title = New scope
 policy-scope-value = Scope name
-policy-scope-value-hint = As applications ask for it, for example beam.control.
+policy-scope-value-hint = The name that applications request, such as beam.control.
 policy-scope-text = Description
 policy-scope-text-hint = Shown on the consent page after “It can”, for example: move the beam.
 policy-scope-save = Save the scope
@@ -118,14 +118,14 @@ policy-scope-delete = Delete the scope
 policy-scope-usual = Restore the defaults
 policy-scope-delete-title = Delete { $scope }?
 policy-scope-delete-text = It can no longer be given to applications. Those that have it keep it, and users see its name instead of the description.
-policy-scope-bad-value = A scope has letters, digits and signs, and no spaces.
-policy-scope-power = Scopes that begin so give power over accounts. Choose another name.
-policy-scope-taken = This one exists already.
-policy-scope-bad-path = Leave the path out: write only what stands before it.
-policy-scope-openid = Nobody could sign in without openid: it stays open to all applications.
-policy-scope-bad-text = These words are too long, or have characters that don't show.
-policy-scope-either = New applications can't have what only administrators give.
-policy-scope-too-many = There are as many scopes as there can be. Delete one first.
+policy-scope-bad-value = Use only ASCII letters, digits and punctuation in a scope, without spaces.
+policy-scope-power = This prefix is reserved for administrative scopes. Choose another name.
+policy-scope-taken = This scope already exists.
+policy-scope-bad-path = Enter the name without a path, such as storage.read.
+policy-scope-openid = The scope openid cannot be restricted, because sign-in requires it.
+policy-scope-bad-text = The description is too long or contains invisible characters.
+policy-scope-either = A restricted scope cannot be a default scope.
+policy-scope-too-many = The limit of scopes has been reached. Delete a scope first.
 policy-scope-done = Saved: { $scope }
 policy-scope-done-deleted = Deleted: { $scope }
 
@@ -141,7 +141,7 @@ policy-exchange-any = any application
 policy-exchange-with = applications with { $scope }
 policy-exchange-only = Only for { $what }.
 policy-exchange-but = Not for { $what }.
-policy-exchange-nothing = For no scope at all.
+policy-exchange-nothing = No scope is permitted.
 policy-exchange-search = Application or scope
 policy-exchange-none = There is no policy yet, so no token is exchanged.
 policy-exchange-new-title = New token exchange policy
@@ -149,9 +149,9 @@ policy-exchange-to = Exchanging application
 policy-exchange-to-hint = The service that receives the tokens. Leave empty for any application.
 policy-exchange-from = Original application
 policy-exchange-from-hint = The application that users sign in to. Leave empty for any application.
-policy-exchange-denied = A policy that denies is about all scopes: leave this empty.
-policy-exchange-delete-may = From then on it gets no tokens in exchange, unless another policy allows it. Those that it has stay.
-policy-exchange-delete-not = From then on tokens are exchanged there if another policy allows it.
+policy-exchange-denied = A deny policy applies to all scopes. Leave this field empty.
+policy-exchange-delete-may = These exchanges will be denied unless another policy permits them. Tokens that were already issued remain valid.
+policy-exchange-delete-not = These exchanges will succeed if another policy permits them.
 
 # The page that explains why a user gets a scope.
 policy-explain-user = User
@@ -168,18 +168,18 @@ policy-explain-no-token = { $name } gets no token at all.
 policy-explain-yes-rule = { $scope }: yes. { $rule }
 policy-explain-no-rule = { $scope }: no. { $rule }
 policy-explain-document = The metadata document of the application is invalid, gone or no longer allowed.
-policy-explain-owner = The application has no owner, or one who is not active.
-policy-explain-owners-scope = { $scope }: no. The application has no owner, or one who is not active.
+policy-explain-owner = The application has no active owner.
+policy-explain-owners-scope = { $scope }: no. The application has no active owner.
 policy-explain-unruled = { $scope }: no. No policy allows it.
 policy-explain-openid = { $scope }: yes. Everybody gets it.
 policy-explain-itself = { $scope }: yes. The application has it.
-policy-explain-role = { $scope }: no. It gives power over the organisation, and takes a role that { $name } doesn't have.
-policy-explain-not-held = { $scope }: no. The application may not ask for it, and gets nothing if it does.
-policy-explain-not-member = { $scope }: no. It is for members of that group, and the application gets nothing if it asks so.
-policy-explain-malformed = { $scope }: no. A scope is not written like this, and the application gets nothing if it asks so.
+policy-explain-role = { $scope }: no. This administrative scope requires a role that { $name } does not have.
+policy-explain-not-held = { $scope }: no. The application may not request it, so the whole request fails.
+policy-explain-not-member = { $scope }: no. It requires membership of that group, so the whole request fails.
+policy-explain-malformed = { $scope }: no. It is not a valid scope, so the whole request fails.
 policy-explain-suspended-application = The application is suspended.
 policy-explain-no-users = Nobody can sign in to this application.
-policy-explain-not-itself = This application can't ask for itself.
+policy-explain-not-itself = This application cannot request a token for itself.
 policy-explain-suspended = The account is suspended.
 policy-explain-ended = The account has expired.
 policy-explain-password = A new password has to be chosen first.
@@ -194,7 +194,7 @@ policy-block-parents-hint = Otherwise storage.read:/ still opens a denied /secre
 policy-block-parents-unfit = This applies only to a policy that denies a folder with everything below.
 policy-parents-blocked = The folders above are denied too.
 policy-attribute = Only with this attribute
-policy-attribute-hint = A name and a value, as site=cern.
+policy-attribute-hint = Enter a name and a value, such as site=cern.
 policy-only-with = Only with the attribute { $attribute }.
 policy-section-intro = Control what users and applications may do.
 policy-all-roles = All application roles
