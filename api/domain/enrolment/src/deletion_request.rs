@@ -151,7 +151,8 @@ pub fn create(
     if email_rate_limit::try_acquire(tx, &realm.key, &format!("deletion request {id}"), None)? {
         let recipients = administrator_recipients(tx, realm)?;
         let link = email::absolute_url(&realm.row, "/requests/deletions");
-        let values = json!({ "user": account.row.user_name, "link": link });
+        // The email does not name the user, because an erasure removes only the emails that were sent to them.
+        let values = json!({ "link": link });
         notify(tx, realm, EmailKind::DeletionRequested, &values, &recipients, random)?;
     }
     Ok(TxDecision::Commit(Ok(())))

@@ -243,7 +243,7 @@ email_kinds! {
     /// An expired account was removed.
     AccountRemoved "account-removed" { "user": "mira" },
     /// A user requested the deletion of their account; sent to administrators.
-    DeletionRequested "deletion-requested" { "user": "mira", "link": "https://iam.example.org/requests/deletions" },
+    DeletionRequested "deletion-requested" { "link": "https://iam.example.org/requests/deletions" },
     /// An account was deleted at its user's request.
     DeletionApproved "deletion-approved" { "user": "mira" },
     /// A request to delete an account was rejected.

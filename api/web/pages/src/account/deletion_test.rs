@@ -41,6 +41,7 @@ async fn administrator_rejects_one_request_and_approves_the_next() {
         assert_eq!(alice.open_and_submit(FORM, &[]).await.location(), "/account");
     }
     assert_eq!(count_emails(&fixture, "bob@example.org", QUEUE), 1);
+    assert_eq!(count_emails(&fixture, "bob@example.org", "alice"), 0, "an erasure would not find the name");
     assert!(bob.get("/home").await.contains_text("1 account deletion request"));
     let prompt = bob.open_and_submit(QUEUE, &[("reject", &ALICE.to_string())]).await;
     assert_eq!(bob.submit_form(QUEUE, &prompt, &[("reason", " ")]).await.status, 400);
