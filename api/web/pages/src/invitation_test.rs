@@ -155,7 +155,7 @@ async fn one_link_admits_members_and_verified_newcomers_until_it_is_revoked() {
 
     let bob = fixture.signed_in("bob").await;
     assert_eq!(bob.post(&path, &[("accept", "true")]).await.status, 403);
-    assert_eq!(bob.open_and_submit(&path, &[("accept", "true")]).await.status, 303);
+    assert_eq!(bob.open_and_submit(&path, &[("accept", "true")]).await.location(), "/account/groups?done=joined");
     assert_eq!(group_names(&fixture, "bob"), ["team"]);
 
     let visitor = fixture.browser();

@@ -16,7 +16,7 @@ use crate::page;
 use crate::page_request::PageRequest;
 
 /// The page that confirms that a member has joined.
-pub(super) const JOINED_URL: &str = "/account?done=joined";
+pub(super) const JOINED_URL: &str = "/account/groups?done=joined";
 
 /// Explains that an invitation link cannot add this member to its groups.
 pub(super) async fn render_not_permitted(page_request: &PageRequest) -> Result<Response, PageError> {
