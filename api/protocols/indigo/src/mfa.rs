@@ -94,6 +94,7 @@ impl<A: OperationResponse> OperationResponse for FactorResponse<A> {
             | ChangeFactorError::AppAlreadyExists
             | ChangeFactorError::FactorNotFound
             | ChangeFactorError::LastRequiredFactor
+            | ChangeFactorError::LastSignInMethod
             | ChangeFactorError::AddFailed(_) => (StatusCode::CONFLICT, reason.to_string()).into_response(),
         }
     }

@@ -12,7 +12,9 @@ use woad_http::{ClientCertChain, ClientCertValidator, ClientCertificates};
 use woad_identity::realms::realm::{self, HostName, RealmPatch, SettingsPatch};
 use woad_identity::users::user::{self, CertificateIdentity, NewCertificate, Provenance};
 use woad_identity::{Caller, UserId};
+use woad_test_authenticator::{Passkey, PasskeyAlgorithm};
 
+use crate::factor_test::{ADD_PATH, ORIGIN, submit_passkey};
 use crate::register_test;
 use crate::testing::{Fixture, PASSWORD, PageExt, vo};
 
@@ -26,7 +28,7 @@ fn load_chain(file: &str) -> Vec<CertificateDer<'static>> {
 }
 
 /// Returns a fixture whose browsers present the certificate chain in `file`, on every port.
-fn fixture_with_certificate(file: Option<&str>, port: Option<u16>) -> Fixture {
+pub(crate) fn fixture_with_certificate(file: Option<&str>, port: Option<u16>) -> Fixture {
     let trust =
         CaTrustStore::open(&Path::new(DATA).join("authorities"), ExpiredCrlPolicy::Use, UnixTime::now()).unwrap();
     assert_eq!(trust.trusted_cas().len(), 1, "{:?}", trust.trusted_cas().findings());
@@ -214,6 +216,16 @@ async fn old_session_cannot_link_and_last_credential_cannot_be_unlinked() {
     let response = carol.post("/account/certificates/remove", &fields).await;
     assert_eq!(response.status, 409);
     assert!(response.contains_text("this certificate is the only way into your account"), "{}", response.text);
+
+    // A passwordless passkey replaces the certificate, and then cannot be removed itself.
+    carol.get("/account/factors/add").await;
+    submit_passkey(&carol, ADD_PATH, &mut Passkey::new(ORIGIN, PasskeyAlgorithm::Es256), &[("alone", "true")]).await;
+    let security = carol.get("/account/security").await;
+    let csrf = security.field_value("csrf");
+    assert_eq!(carol.post("/account/certificates/remove", &[("csrf", &csrf), fields[1], fields[2]]).await.status, 303);
+    let path = "/account/factors/remove";
+    let kept = carol.post(path, &[("csrf", &csrf), ("factor", &security.field_value("factor")), ("sure", path)]).await;
+    assert!(carol.get(kept.location()).await.contains_text("This passkey is your only way to sign in."));
 }
 
 #[tokio::test]

@@ -12,6 +12,7 @@ use woad_identity::realms::realm::SettingsPatch;
 use woad_identity::users::admin_role::{self, Role, RoleHolder};
 use woad_test_authenticator::AuthenticatorApp;
 
+use crate::certificate_test::fixture_with_certificate;
 use crate::factor_test::{
     ADD_PATH, ALICE, VERIFY_PATH, is_signed_in, next_code, require_for_all_users, sign_in_with_app, update_settings,
 };
@@ -192,4 +193,17 @@ async fn removing_a_device_from_another_browser_signs_it_out() {
     assert!(!is_asked_for_factor(&laptop, "alice").await && is_signed_in(&laptop).await);
     assert_eq!(desktop.open_and_submit(DEVICES_PATH, &[]).await.status, 303);
     assert!(!is_signed_in(&laptop).await && is_signed_in(&desktop).await);
+}
+
+#[tokio::test]
+async fn new_credentials_need_the_factor_in_a_trusted_browser() {
+    let fixture = fixture_with_certificate(Some("alice.pem"), None);
+    let (browser, app) = trusted_browser(&fixture).await;
+    assert!(!is_asked_for_factor(&browser, "alice").await);
+    for path in ["/account/certificate", "/account/deletion", "/account/ssh-keys"] {
+        assert!(leads_to_factor(&browser, path).await, "{path}");
+    }
+    let confirmed = browser.open_and_submit(VERIFY_PATH, &[("code", &next_code(&fixture, &app))]).await;
+    assert_eq!(confirmed.location(), "/account/ssh-keys");
+    assert!(!leads_to_factor(&browser, "/account/ssh-keys").await);
 }

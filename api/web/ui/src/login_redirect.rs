@@ -54,3 +54,15 @@ pub async fn reauthenticate(request: &PageRequest) -> Result<Response, PageError
     let token = create_continuation(request, &language_switcher::reopen_url(&request.call)).await?;
     Ok(page::see_other(&format!("{REAUTHENTICATION_URL}&continue={token}")))
 }
+
+/// Sends a user who skipped their second factor on a trusted device to present it, and then back to this page.
+///
+/// # Errors
+/// With that redirect, or when the store is unavailable.
+pub async fn ask_for_skipped_factor(request: &PageRequest, session: &LiveSession) -> Result<(), PageError> {
+    if !session.has_skipped_factor() {
+        return Ok(());
+    }
+    let token = create_continuation(request, &language_switcher::reopen_url(&request.call)).await?;
+    Err(PageError::from_response(page::see_other(&format!("/login/step-up?continue={token}"))))
+}

@@ -121,6 +121,7 @@ pub fn merge(
         return fail(MergeRegistrationError::WrongUser);
     }
     let write_access = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(member))?;
+    access::deny_skipped_factor(tx, &realm.key, caller, member)?;
     // Treat the offer like an invitation: since it was made, its author may have lost a role, or a group may have
     // gained one.
     if let Some(author) = stored.row.decided_by()? {

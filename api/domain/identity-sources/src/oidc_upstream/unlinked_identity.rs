@@ -117,6 +117,7 @@ pub fn link_to_caller(
         caller.user_id().ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a user session")))?;
     // Users have this permission only in a browser session.
     access::authorize(tx, realm, caller, Permission::LinkCertificate(id))?;
+    access::deny_skipped_factor(tx, realm, caller, id)?;
     let linked = user::link_identity(
         tx,
         realm,

@@ -97,7 +97,8 @@ pub(crate) use references::{
 };
 pub use role::CLI_SCOPE;
 pub use step_up::{
-    FormStage, RECENT_SIGN_IN, authorize_new_credential, can_add_credential, has_recent_login, needs_step_up,
+    FormStage, RECENT_SIGN_IN, authorize_new_credential, can_add_credential, deny_skipped_factor, has_recent_login,
+    needs_step_up,
 };
 pub(crate) use step_up::{privileges_need_factor, require_strength};
 

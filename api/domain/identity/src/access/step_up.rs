@@ -75,6 +75,19 @@ pub(crate) fn require_strength(read: &impl Read, realm: &RealmId, caller: &Calle
     }
 }
 
+/// Checks that users do not change their own credentials in a session that skipped the second factor. A new credential
+/// would outlast the device's trust, and an account at a provider that reports MFA would even replace the factor.
+///
+/// # Errors
+/// If the caller is `user` and must present their factor, or when storage fails.
+pub fn deny_skipped_factor(read: &impl Read, realm: &RealmId, caller: &Caller, user: UserId) -> Result<(), AbortError> {
+    let Some(hash) = caller.session_hash().filter(|_| caller.user_id() == Some(user)) else { return Ok(()) };
+    if session::validate(read, realm, hash)?.is_ok_and(|session| session.has_skipped_factor()) {
+        return Err(AbortError::denied(PermissionDenial::StepUpRequired));
+    }
+    Ok(())
+}
+
 /// Whether the form that adds a credential is being shown or submitted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FormStage {
@@ -114,7 +127,9 @@ pub fn authorize_new_credential(
     }
     let Some(hash) = caller.session_hash().filter(|_| caller.user_id() == Some(user)) else { return Ok(()) };
     match session::validate(read, realm, hash)? {
-        Ok(session) if needs_step_up(read, &session)? => Err(AbortError::denied(PermissionDenial::StepUpRequired)),
+        Ok(session) if session.has_skipped_factor() || needs_step_up(read, &session)? => {
+            Err(AbortError::denied(PermissionDenial::StepUpRequired))
+        }
         Ok(session) if can_add_credential(&session, read.now(), FormStage::Submitting) => Ok(()),
         _ => Err(AbortError::denied(PermissionDenial::MissingPermission(RECENT_SIGN_IN))),
     }

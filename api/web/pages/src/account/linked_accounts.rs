@@ -35,6 +35,7 @@ async fn load_unlinked_identity(request: &AuthenticatedRequest) -> Result<Unlink
         let continuation = login_redirect::create_continuation(page_request, LINK_PATH).await?;
         return Err(PageError::from_response(page::see_other(&format!("/login?continue={continuation}&done=again"))));
     }
+    login_redirect::ask_for_skipped_factor(page_request, &request.session).await?;
     Ok(identity)
 }
 

@@ -1,5 +1,5 @@
 //! The recent sign-in requirement. Actions that give permanent access to an account need more than a browser left open:
-//! the owner must have signed in recently.
+//! the owner must have signed in recently, without skipping their second factor.
 
 use raft_store_core::Read as _;
 use woad_identity::access::{self, FormStage};
@@ -14,7 +14,7 @@ pub(super) async fn require(request: &AuthenticatedRequest) -> Result<(), PageEr
     let now = request.read(|view| Ok(view.now())).await?;
     let stage = if request.form().parameters().is_empty() { FormStage::Showing } else { FormStage::Submitting };
     if access::can_add_credential(&request.session, now, stage) {
-        return Ok(());
+        return login_redirect::ask_for_skipped_factor(&request.page, &request.session).await;
     }
     Err(PageError::from_response(login_redirect::reauthenticate(&request.page).await?))
 }

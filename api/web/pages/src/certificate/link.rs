@@ -8,7 +8,7 @@ use woad_http::page::{CsrfCheckedCall, PageCall};
 use woad_identity::access;
 use woad_identity::authentication::session::LiveSession;
 use woad_identity::users::user::{self, CertificateIdentity, LinkIdentityError};
-use woad_ui::login_redirect::REAUTHENTICATION_URL;
+use woad_ui::login_redirect::{REAUTHENTICATION_URL, create_continuation};
 use woad_ui::menu::{Menu, MenuSection};
 
 use super::presented::{CertificateRejection, validate_presented};
@@ -16,7 +16,7 @@ use super::tls_port::{ReturnHost, require_certificate_port};
 use super::{CertificatePageText, render};
 use crate::error::PageError;
 use crate::page_request::PageRequest;
-use crate::{language_switcher, page};
+use crate::{factor, language_switcher, page};
 
 /// Handles `GET /account/certificate`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -70,6 +70,10 @@ async fn require_recent_session(
         page_request.view(Freshness::Linearizable, |view| Ok((page_request.session(view)?, view.now()))).await?;
     Ok(match session {
         (Some(session), now) if access::can_add_credential(&session, now, access::FormStage::Showing) => {
+            if session.has_skipped_factor() {
+                let continuation = create_continuation(page_request, "/account/certificate").await?;
+                return Ok(Err(page::see_other(&origin.url_for(&factor::step_up_url(&continuation)))));
+            }
             Ok((origin, session))
         }
         (Some(_), _) => Err(page::see_other(&origin.url_for(REAUTHENTICATION_URL))),

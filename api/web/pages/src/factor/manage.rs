@@ -111,10 +111,9 @@ pub(super) async fn handle_rejection(
                 step_up::page_url(&continuation)
             }))
         }
-        ChangeFactorError::LastRequiredFactor => {
-            request
-                .redirect_with_outcome("/account/security", FlashMessage::failure(request.lang().text("factor-last")))
-                .await
+        ChangeFactorError::LastRequiredFactor | ChangeFactorError::LastSignInMethod => {
+            let key = if reason == ChangeFactorError::LastSignInMethod { "factor-last-passkey" } else { "factor-last" };
+            request.redirect_with_outcome("/account/security", FlashMessage::failure(request.lang().text(key))).await
         }
         // The factor has already been removed.
         _ => Ok(page::see_other("/account/security")),

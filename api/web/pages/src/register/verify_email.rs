@@ -102,6 +102,9 @@ async fn merge(
     if session.is_some() && !is_recent.await? {
         return login_redirect::reauthenticate(page_request).await;
     }
+    if let Some(session) = &session {
+        login_redirect::ask_for_skipped_factor(page_request, session).await?;
+    }
     let merged = page_request.transact(|tx| {
         let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
         Ok(registration::merge(tx, &realm, token, &caller)?.map(|result| Some(result.map(drop))))

@@ -92,4 +92,5 @@ factor-remove-title = Diesen zweiten Faktor entfernen?
 factor-remove-text = Sie können sich damit nicht mehr anmelden. Ist es Ihr letzter, verfallen auch Ihre Wiederherstellungscodes, und Ihr Passwort allein öffnet Ihr Konto.
 factor-removed = Der zweite Faktor ist entfernt.
 factor-last = Sie müssen einen zweiten Faktor haben. Fügen Sie einen anderen hinzu, bevor Sie diesen entfernen.
+factor-last-passkey = Sie können sich nur mit diesem Passkey anmelden. Fügen Sie einen weiteren hinzu, bevor Sie ihn entfernen.
 factor-again = Sie haben sich neu angemeldet. Noch ist nichts geändert: Jetzt können Sie es tun.

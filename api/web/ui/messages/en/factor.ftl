@@ -92,4 +92,5 @@ factor-remove-title = Remove this second factor?
 factor-remove-text = You can no longer sign in with it. If it is your last one, your recovery codes go too, and your password alone opens your account.
 factor-removed = The second factor is removed.
 factor-last = You have to have a second factor. Add another one before you remove this one.
+factor-last-passkey = This passkey is your only way to sign in. Add another one before you remove it.
 factor-again = You have signed in again. Nothing is changed yet: you can do it now.

@@ -92,4 +92,5 @@ factor-remove-title = Retirer ce second facteur ?
 factor-remove-text = Vous ne pourrez plus l’utiliser pour vous connecter. Si c’est le dernier, vos codes de secours disparaissent aussi et votre mot de passe seul ouvre votre compte.
 factor-removed = Le second facteur est retiré.
 factor-last = Un second facteur est obligatoire pour vous. Ajoutez-en un autre avant de retirer celui-ci.
+factor-last-passkey = Cette clé d’accès est votre seul moyen de connexion. Ajoutez-en une autre avant de la retirer.
 factor-again = Votre connexion est renouvelée. Rien n’a encore été modifié : vous pouvez le faire maintenant.

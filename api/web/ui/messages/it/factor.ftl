@@ -92,4 +92,5 @@ factor-remove-title = Rimuovere questo secondo fattore?
 factor-remove-text = Non potrà più usarlo per accedere. Se è l’ultimo, anche i codici di recupero decadono e la sola password apre l’account.
 factor-removed = Il secondo fattore è stato rimosso.
 factor-last = Un secondo fattore è obbligatorio per Lei. Ne aggiunga un altro prima di rimuovere questo.
+factor-last-passkey = Questa passkey è il suo unico modo per accedere. Ne aggiunga un’altra prima di rimuoverla.
 factor-again = Ha effettuato di nuovo l’accesso. Nulla è ancora cambiato: ora può farlo.

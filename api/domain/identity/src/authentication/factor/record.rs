@@ -5,8 +5,10 @@ use std::fmt;
 use raft_store_core::{AbortError, ClusterLevel, Read, Table, TableId, Tx};
 
 use super::credential_index::FactorsByCredential;
+use super::relying_party::RelyingParty;
 use crate::authentication::trusted_device;
 use crate::ids::{RealmId, UserId};
+use crate::realms::realm::Realm;
 use crate::tables;
 
 /// All second factors of one user. The record exists only while the user has an app or a passkey.
@@ -94,6 +96,13 @@ impl UserFactors {
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.app.is_none() && self.passkeys.is_empty()
+    }
+
+    /// Returns whether one of the passkeys signs the user in to this realm without a password.
+    pub(crate) fn has_passwordless_passkey(&self, realm: &Realm) -> bool {
+        RelyingParty::from_realm(realm).is_some_and(|party| {
+            self.passkeys.iter().any(|passkey| passkey.signs_in_alone && passkey.rp_id == party.id)
+        })
     }
 
     /// Returns whether both records have the same app, passkeys and recovery codes, ignoring usage data.

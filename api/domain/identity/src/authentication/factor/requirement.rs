@@ -31,6 +31,7 @@ pub fn is_required(read: &impl Read, realm: &Realm, account: &StoredRecord<Users
     if by_role {
         return Ok(true);
     }
+    // A membership counts before it starts: refresh tokens that are issued now will later carry the group.
     for group in realm.second_factor_groups().resolve(read, id)?.0 {
         if read.get::<Memberships>(&(id.clone(), *user_id, group.id()))?.is_some() {
             return Ok(true);

@@ -29,6 +29,7 @@ impl ClassifiedError for NoFactorError {
 /// Inner error: [`NoFactorError`].
 pub fn reset(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, caller: &Caller) -> TxResult<(), NoFactorError> {
     let write_access = access::authorize(tx, realm, caller, Permission::ResetFactors(user))?;
+    access::deny_skipped_factor(tx, realm, caller, user)?;
     if get(tx, realm, user)?.is_empty() {
         return fail(NoFactorError);
     }

@@ -13,6 +13,7 @@ use super::requirement::{first_factor_needs_email, is_required};
 use super::totp::TotpSecret;
 use super::verify::{VerifyFactorError, verify_code};
 use crate::access::{self, Caller, Permission, WriteAccess};
+use crate::authentication::password::Passwords;
 use crate::authentication::session::{self, LiveSession};
 use crate::opaque_token::TokenHash;
 use crate::realms::realm::Realms;
@@ -50,6 +51,9 @@ pub enum ChangeFactorError {
     /// This is the user's last factor, and the realm requires one.
     #[error("a second factor is required: add another one first")]
     LastRequiredFactor,
+    /// This passkey is the user's only way to sign in.
+    #[error("the account would be left without a way to sign in")]
+    LastSignInMethod,
     /// The new app could not be added with its first code.
     #[error(transparent)]
     AddFailed(#[from] AddFactorError),
@@ -115,6 +119,15 @@ impl<'a> FactorOwner<'a> {
         self.session.as_ref().map_or_else(|| TokenHash::digest(&self.user.key.1.0), |session| *session.hash())
     }
 
+    /// Returns whether the user has no way to begin a sign-in other than a passkey.
+    fn depends_on_passkeys(&self, read: &impl Read) -> Result<bool, AbortError> {
+        let row = &self.user.row;
+        Ok(row.managed.is_none()
+            && row.linked.is_empty()
+            && row.certificates.is_empty()
+            && read.get::<Passwords>(&self.user.key)?.is_none())
+    }
+
     /// Returns the user's factors without the selected one, and that factor's kind for the audit log.
     fn factors_without(
         &self,
@@ -137,6 +150,11 @@ impl<'a> FactorOwner<'a> {
             Err(ChangeFactorError::FactorNotFound)
         } else if remaining.is_empty() && is_required(read, &realm.row, &self.user)? {
             Err(ChangeFactorError::LastRequiredFactor)
+        } else if self.factors.has_passwordless_passkey(&realm.row)
+            && !remaining.has_passwordless_passkey(&realm.row)
+            && self.depends_on_passkeys(read)?
+        {
+            Err(ChangeFactorError::LastSignInMethod)
         } else {
             Ok((remaining, kind))
         })

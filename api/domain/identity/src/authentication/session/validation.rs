@@ -134,6 +134,12 @@ impl LiveSession {
         Amr::is_multi_factor(&self.amr)
     }
 
+    /// Returns whether a trusted device stood in for the user's second factor.
+    #[must_use]
+    pub fn has_skipped_factor(&self) -> bool {
+        !self.row.trusted_device.is_empty() && !self.has_second_factor()
+    }
+
     /// Returns the revision of the state at which the session was created.
     #[must_use]
     pub const fn created_revision(&self) -> Revision {

@@ -36,6 +36,7 @@ pub fn add_certificate(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
     let write_access = access::authorize(tx, realm, caller, Permission::LinkCertificate(id))?;
+    access::deny_skipped_factor(tx, realm, caller, id)?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return fail(LinkIdentityError::NotFound) };
     if let Err(invalid) = validation::check_text("certificates.display", &new.label, limits::IDENTITY_LABEL) {
         return fail(invalid.into());

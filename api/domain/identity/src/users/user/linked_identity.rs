@@ -126,6 +126,7 @@ pub fn link_identity(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
     let write_access = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
+    access::deny_skipped_factor(tx, realm, caller, id)?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return fail(LinkIdentityError::NotFound) };
     let Some(kind) = IdentityKind::from_linked_kind(new.kind) else {
         return fail(InvalidUserError { field: "linked.kind", reason: "must be oidc or saml" }.into());

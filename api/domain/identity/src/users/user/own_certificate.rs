@@ -6,12 +6,11 @@ use super::certificate::{NewCertificate, add_certificate, remove_certificate};
 use super::certificate_identity::CertificateIdentity;
 use super::linked_identity::LinkIdentityError;
 use super::lookup;
-use super::own_linked_identity::UnlinkOwnIdentityError;
+use super::own_linked_identity::{UnlinkOwnIdentityError, has_password_or_passkey};
 use super::parts::Provenance;
 use super::record::Users;
 use super::update::write;
 use crate::access::Caller;
-use crate::authentication::password;
 use crate::ids::{RealmId, UserId};
 use crate::{TxResult, fail};
 
@@ -52,7 +51,7 @@ pub fn unlink_own_certificate(
         .flat_map(|stored| &stored.row.certificates)
         .filter(|certificate| !identity.matches(certificate))
         .count();
-    if others == 0 && password::load_hash(tx, realm, id)?.is_none() {
+    if others == 0 && !has_password_or_passkey(tx, realm, id)? {
         return fail(UnlinkOwnIdentityError::LastSignInMethod);
     }
     Ok(remove_certificate(tx, realm, id, identity, caller)?.map(|result| result.map_err(UnlinkOwnIdentityError::from)))

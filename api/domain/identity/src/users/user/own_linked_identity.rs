@@ -1,14 +1,15 @@
 //! Self-service unlinking of accounts at other identity providers. Unlinking a certificate shares the error type.
 
-use raft_store_core::{StoredRecord, Tx};
+use raft_store_core::{AbortError, StoredRecord, Tx};
 
 use super::linked_identity::{UnlinkIdentityError, unlink_identity};
 use super::lookup;
 use super::parts::LinkedIdentity;
 use super::record::Users;
 use crate::access::Caller;
-use crate::authentication::password;
+use crate::authentication::{factor, password};
 use crate::ids::{RealmId, UserId};
+use crate::realms::realm;
 use crate::{TxResult, fail};
 
 /// An error from a user unlinking one of their own identities.
@@ -20,6 +21,13 @@ pub enum UnlinkOwnIdentityError {
     /// The identity is the user's only way to sign in.
     #[error("the account would be left without a way to sign in")]
     LastSignInMethod,
+}
+
+/// Returns whether the user can sign in without a certificate or an account at another provider.
+pub(super) fn has_password_or_passkey(tx: &Tx<'_>, realm: &RealmId, id: UserId) -> Result<bool, AbortError> {
+    let factors = factor::get(tx, realm, id)?;
+    Ok(password::load_hash(tx, realm, id)?.is_some()
+        || realm::get(tx, realm)?.is_some_and(|realm| factors.has_passwordless_passkey(&realm.row)))
 }
 
 /// Unlinks an account at another provider, unless it is the user's only way to sign in. For a SAML IdP, all of the
@@ -41,7 +49,7 @@ pub fn unlink_own_identity(
     let other_identities = || row.linked.iter().filter(|linked| linked.identity_key() != identity.identity_key());
     if row.certificates.is_empty()
         && other_identities().all(|linked| is_sibling(&linked))
-        && password::load_hash(tx, realm, id)?.is_none()
+        && !has_password_or_passkey(tx, realm, id)?
     {
         return fail(UnlinkOwnIdentityError::LastSignInMethod);
     }
