@@ -25,10 +25,10 @@ await page.goto(new URL('/login', asked.issuer).href);
 await look(page, 'login');
 await followed(page, 'Sign in with a certificate');
 await at(page, asked.certificates, '/login/certificate');
-await says(page, 'This certificate belongs to no account.');
+await says(page, 'This certificate is not linked to an account.');
 await look(page, 'not-linked');
 
-await followed(page, 'Sign in otherwise');
+await followed(page, 'Sign in another way');
 await at(page, asked.issuer, '/login');
 await page.fill('input[name=username]', asked.user);
 await page.fill('input[name=password]', asked.password);

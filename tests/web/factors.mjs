@@ -22,8 +22,9 @@ async function startNewSession() {
   await page.goto(new URL('/account/security', asked.issuer).href);
 }
 
-async function withPassword() {
+async function withPassword(cookies = []) {
   await startNewSession();
+  await page.context().addCookies(cookies);
   await keys.type('User name', asked.user);
   await keys.type('Password', asked.password);
   await keys.enter();
@@ -44,7 +45,7 @@ ensure(download.suggestedFilename() === 'recovery-codes.txt', `downloaded ${down
 await keys.follow('I have saved them');
 
 await keys.follow('Add a second factor');
-await keys.type('Its name', 'Laptop');
+await keys.type('Passkey name', 'Laptop');
 await keys.push('Add a passkey');
 await keys.says('The second factor is added.');
 await look('account');
@@ -74,11 +75,31 @@ await page.context().clearCookies();
 await page.goto(new URL('/login#suggest', asked.issuer).href, { waitUntil: 'commit' });
 await page.waitForURL('**/home');
 
+// A trusted browser skips the factor, except for the MFA class, for a new credential and after a password reset.
+const open = (path) => page.goto(new URL(path, asked.issuer).href);
+await withPassword();
+await keys.tick('Trust this browser for 7 days');
+await keys.push('Use a passkey');
+await withPassword((await page.context().cookies()).filter(({ name }) => name.endsWith('woad-trust')));
+await isIn();
+await keys.follow('Trusted devices');
+await keys.says('This browser');
+await look('trusted-devices');
+for (const path of [asked.mfa_request, '/account/ssh-keys']) {
+  await open(path);
+  await keys.says('Confirm that it is you');
+}
+await open(asked.password_link);
+await keys.type('New password', asked.password);
+await keys.type('New password, again', asked.password);
+await keys.enter();
+await keys.says('Confirm that it is you');
+
 // An authenticator that cannot verify its user returns no credential.
 await devices.send('WebAuthn.setUserVerified', { authenticatorId, isUserVerified: false });
 await startNewSession();
 await page.getByRole('link', { name: 'Sign in with a passkey' }).click();
-await page.getByText('The passkey was cancelled').waitFor();
+await page.getByText('The request was cancelled').waitFor();
 
 await devices.send('WebAuthn.removeVirtualAuthenticator', { authenticatorId });
 await withPassword();

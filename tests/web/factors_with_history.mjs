@@ -51,7 +51,7 @@ for (const user of asked.users) {
   await click('link', 'I have saved them');
 
   await click('link', 'Add a second factor');
-  await fill('Its name', 'Laptop');
+  await fill('Passkey name', 'Laptop');
   await click('button', 'Add a passkey');
   await shows('The second factor is added.');
 

@@ -103,7 +103,7 @@ async fn users_are_matched_by_any_persistent_identifier_they_have_had() -> Resul
     ensure!(sub_claim(&sign_in(&fixture, 0, &key, &[jo]).await?)? == fixture.get_user("jo@u0.example").await?["id"]);
     // Identifiers that belong to two accounts; then Mira's principal name after it was reassigned to a new user.
     for sent in [[persistent, jo], [(SUBJECT_ID, "new@u0.example"), MIRA]] {
-        ensure!(page_contains(&log_in_at_idp(&fixture, 0, &key, &sent).await?.1, "more than one person"), "{sent:?}");
+        ensure!(page_contains(&log_in_at_idp(&fixture, 0, &key, &sent).await?.1, "more than one account"), "{sent:?}");
     }
     let node = fixture.cluster.node(0)?;
     let are_denials_logged = async || (node.log().matches("AmbiguousIdentifiersEvent").count() >= 2).then_some(());

@@ -141,7 +141,7 @@ impl Fixture {
         let mut browser = Browser::for_node(&self.certificate_endpoint, &issuer);
         let is_loaded = async || {
             let displayed = self.certificate_endpoint.get(page).await.ok()?;
-            displayed.body.contains("belongs to no account").then_some(())
+            displayed.body.contains("is not linked to an account").then_some(())
         };
         eventually("the authorities are read", CA_RELOAD_TIMEOUT, is_loaded)
             .await

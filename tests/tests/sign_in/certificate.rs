@@ -158,12 +158,13 @@ impl Fixture {
 async fn curl_signs_in_with_a_linked_certificate_and_gets_the_reason_for_others() -> Result<()> {
     let fixture = Fixture::new().await?;
     let page = format!("https://{}/login/certificate", fixture.certificate_host);
-    let is_loaded =
-        || async { (fixture.curl("user", &page, &[]).await.ok()?.2.contains("belongs to no account")).then_some(()) };
+    let is_loaded = || async {
+        (fixture.curl("user", &page, &[]).await.ok()?.2.contains("is not linked to an account")).then_some(())
+    };
     eventually("the authorities are read", REQUEST_TIMEOUT, is_loaded).await?;
     for (identity, reason) in [
-        ("", "Your browser showed no certificate."),
-        ("user", "This certificate belongs to no account."),
+        ("", "Your browser presented no certificate."),
+        ("user", "This certificate is not linked to an account."),
         ("user2", "This certificate was revoked."),
     ] {
         let (status, _, body) = fixture.curl(identity, &page, &[]).await?;

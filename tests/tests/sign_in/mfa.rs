@@ -33,11 +33,17 @@ async fn totp_app_and_passkey_are_added_used_and_lost_with_chromium() -> Result<
     };
     let mut fixture = Fixture::new().await?;
     let user = fixture.user.clone();
+    let node = &fixture.cluster.nodes[0];
+    let portal = TestApplication::register(&node.admin, &fixture.realm, "portal", ClientType::Public).await?;
+    woadctl(node, &["realm", "update", &fixture.realm.id, "--trusted-device-days", "7"])?;
+    let link = woadctl(node, &["user", "password-link", "create", &fixture.realm.id, &user.user_name])?;
     let input = json!({
         "chromium": chromium,
         "issuer": fixture.realm.issuer,
         "user": user.user_name,
         "password": user.password,
+        "password_link": link.split_whitespace().find(|word| word.contains("/link/")).context("no link")?,
+        "mfa_request": portal.authorization_url("openid", &[("acr_values", "https://refeds.org/profile/mfa")]),
         "artifacts": create_artifacts_dir("factors")?,
     });
     let output =
@@ -53,7 +59,6 @@ async fn totp_app_and_passkey_are_added_used_and_lost_with_chromium() -> Result<
     let others: Vec<usize> = (0..3).filter(|index| *index != leader).collect();
     let node = &fixture.cluster.nodes[fixture.cluster.wait_for_leader(&others).await?];
     let endpoint = HttpsEndpoint::behind_proxy(node.https_address, fixture.cluster.ca.pem(), &fixture.realm.issuer)?;
-    let portal = TestApplication::register(&node.admin, &fixture.realm, "portal", ClientType::Public).await?;
     let mut browser = Browser::for_node(&endpoint, &fixture.realm.issuer);
     let page = portal.run_authorization_flow(&mut browser, &user, "openid").await?;
     let page = browser.submit(&page.form("recovery")?.with("recovery", &secrets[5])).await?;

@@ -41,9 +41,9 @@ async fn user_sees_own_groups_with_expiry_dates() {
     assert!(page.text.contains(&managed), "{}", page.text);
     let expiry_html = "river/&#60;b&#62;production</b><small>Until <time datetime=\"2027-02-1";
     assert!(page.text.contains(expiry_html), "{}", page.text);
-    assert!(browser.get("/account").await.contains_text("Reader: may see everything here"));
+    assert!(browser.get("/account").await.contains_text("Reader: read-only access"));
     let other = fixture.signed_in("bob").await.get("/account/groups").await;
-    assert!(other.contains_text("You are in no group yet.") && !other.text.contains("name=\"leave\""));
+    assert!(other.contains_text("You are not in any group yet.") && !other.text.contains("name=\"leave\""));
     assert!(!other.contains_text("alice") && !other.contains_text("You manage it") && !other.text.contains("<time"));
 }
 
@@ -81,12 +81,16 @@ async fn groups_are_browsed_searched_and_requested() {
     let page = alice.get("/account/groups").await;
     assert!(page.contains_text("Crew <20>") && !page.contains_text("team21") && page.contains_text("?after=20"));
     let form = "/account/groups?group=team21";
-    for query in ["after=20", "search=M21", "group=wrong/team21"] {
+    for query in ["after=20", "group=wrong/team21"] {
         let page = alice.get(&format!("/account/groups?{query}")).await;
         assert!(page.contains_text(&format!("\"{form}\"")) && !page.contains_text("team20"), "{query}");
     }
     assert_eq!(alice.open_and_submit(form, &[("notes", "Shifts")]).await.status, 303);
-    assert!(!alice.get("/account/groups?search=team21").await.contains_text(form));
+    let requested = alice.get("/account/groups?search=team21").await;
+    assert!(!requested.contains_text(form) && !requested.contains_text("Send request"));
+    let found = alice.get("/account/groups?search=M20").await;
+    assert!(found.field_value("group") == "team20" && found.contains_text("Send request"), "{}", found.text);
+    assert!(!found.contains_text("team19"));
     assert!(alice.get("/home").await.contains_text("Awaiting approval"));
 }
 
@@ -107,7 +111,7 @@ async fn user_leaves_group_after_confirming_the_consequences() {
     let leave_response = browser.submit_form("/account/groups", &confirmation, &[]).await;
     let page = browser.get(leave_response.location()).await;
     assert!(
-        page.contains_text("You are no longer in river.") && page.contains_text("You are in no group yet."),
+        page.contains_text("You are no longer in river.") && page.contains_text("You are not in any group yet."),
         "{}",
         page.text
     );

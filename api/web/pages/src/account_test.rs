@@ -21,7 +21,7 @@ async fn session_can_be_terminated_from_another_session() {
     let second = fixture.signed_in("alice").await;
     let stranger = fixture.signed_in("bob").await;
     let page = first.get("/account/security").await;
-    assert!(page.contains_text("You are signed in at 2 places."));
+    assert!(page.contains_text("2 active sessions"));
     let elements = page.elements();
     let ids: Vec<&str> =
         elements.iter().filter(|e| e.get("name") == Some("session")).filter_map(|e| e.get("value")).collect();
@@ -32,7 +32,7 @@ async fn session_can_be_terminated_from_another_session() {
         assert_eq!(response.location(), "/account/security?done=session");
     }
     assert!(
-        first.get("/account/security").await.contains_text("You are signed in at 2 places."),
+        first.get("/account/security").await.contains_text("2 active sessions"),
         "another user cannot terminate these sessions"
     );
     let csrf = page.field_value("csrf");
@@ -44,7 +44,7 @@ async fn session_can_be_terminated_from_another_session() {
     let own_id = session_id(&first);
     assert!(ids.contains(&other_id.as_str()) && ids.contains(&own_id.as_str()));
     let response = first.post("/account/sessions/end", &[("csrf", &csrf), ("session", &other_id)]).await;
-    assert!(first.get(response.location()).await.contains_text("The session is ended."));
+    assert!(first.get(response.location()).await.contains_text("The session is signed out."));
     assert!(is_login_redirect(&second.get("/account").await));
     let response = first.post("/account/sessions/end", &[("csrf", &csrf), ("session", &own_id)]).await;
     assert_eq!(response.location(), "/login?done=logout");
@@ -88,11 +88,11 @@ async fn password_change_terminates_all_sessions() {
     for (fields, status, text) in [
         (password_fields("", NEW_PASSWORD, NEW_PASSWORD), 400, "Enter your current password."),
         (password_fields(PASSWORD, "", ""), 400, "Enter a new password."),
-        (password_fields(PASSWORD, NEW_PASSWORD, "another sentence"), 400, "The two new passwords are not the same."),
+        (password_fields(PASSWORD, NEW_PASSWORD, "another sentence"), 400, "The new passwords do not match."),
         (password_fields(PASSWORD, "short", "short"), 400, "it needs at least 8 characters."),
-        (password_fields(PASSWORD, "password123", "password123"), 400, "one of those that are tried first"),
+        (password_fields(PASSWORD, "password123", "password123"), 400, "password is too common"),
         (password_fields(PASSWORD, "alice123456", "alice123456"), 400, "too close to your user name"),
-        (password_fields("wrong horse battery", NEW_PASSWORD, NEW_PASSWORD), 403, "The current password is not right."),
+        (password_fields("wrong horse battery", NEW_PASSWORD, NEW_PASSWORD), 403, "The current password is incorrect."),
     ] {
         let response = first.post("/account/password", &fields).await;
         assert_eq!(response.status, status, "{text}");
@@ -155,7 +155,7 @@ async fn link_sets_password_once_and_opening_it_does_not_consume_it() {
         [browser.get(&path).await, browser.post(&path, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD)]).await]
     {
         assert_eq!(response.status, 410);
-        assert!(response.contains_text("This link works no more"));
+        assert!(response.contains_text("This link is no longer valid"));
     }
     assert_eq!(fixture.browser().sign_in("/login", "alice", NEW_PASSWORD).await.status, 303);
 }

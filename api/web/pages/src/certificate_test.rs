@@ -83,8 +83,11 @@ async fn linked_certificate_signs_in_after_a_click() {
 #[tokio::test]
 async fn rejected_certificate_shows_the_reason() {
     for (file, expected) in [
-        (None, "Your browser showed no certificate."),
-        (Some(ALICE), "This certificate belongs to no account. Sign in otherwise, and link it on your account page."),
+        (None, "Your browser presented no certificate."),
+        (
+            Some(ALICE),
+            "This certificate is not linked to an account. Sign in another way, and link it on your Certificates page.",
+        ),
         (Some("revoked.pem"), "This certificate was revoked."),
         (Some("proxy.pem"), "This is a proxy certificate"),
     ] {
@@ -106,7 +109,7 @@ async fn rejected_certificate_shows_the_reason() {
     let fixture = fixture_with_certificate(Some(ALICE), None);
     link_certificate(&fixture, 1, ALICE);
     fixture.set_user_active(UserId([1; 16]), false);
-    assert!(fixture.browser().get("/login/certificate").await.contains_text("is suspended or has ended"));
+    assert!(fixture.browser().get("/login/certificate").await.contains_text("is suspended or has expired"));
 }
 
 #[tokio::test]
@@ -193,7 +196,7 @@ async fn user_links_and_unlinks_their_certificate() {
         "Bob cannot unlink Alice's certificate"
     );
     assert_eq!(remove(&browser).await.location(), "/account/certificates?done=unlinked");
-    assert!(fixture.browser().get("/login/certificate").await.contains_text("belongs to no account"));
+    assert!(fixture.browser().get("/login/certificate").await.contains_text("is not linked to an account"));
 }
 
 #[tokio::test]
@@ -243,7 +246,7 @@ async fn applicant_can_attach_their_certificate() {
     let no_certificate_response = register_test::fill_slowly(&fixture, &browser, "/register", fields).await;
     assert!(
         no_certificate_response.status == 400
-            && no_certificate_response.contains_text("Registering here needs a certificate."),
+            && no_certificate_response.contains_text("You need a certificate to register."),
         "{}",
         no_certificate_response.text
     );

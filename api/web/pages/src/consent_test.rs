@@ -28,7 +28,7 @@ async fn login_and_consent_lead_to_a_code() {
     assert_eq!(page.status, 200, "{}", page.text);
     assert!(
         page.contains_text("The <rp>")
-            && page.contains_text("know who you are here")
+            && page.contains_text("identify your account")
             && page.contains_text("rp.example")
     );
     assert!(page.text.contains("read data in <bdi dir=\"auto\">/data</bdi>"));
@@ -56,7 +56,7 @@ async fn login_and_consent_lead_to_a_code() {
     let csrf = browser.get("/account").await.field_value("csrf");
     let removal_response = browser.post("/account/approvals/remove", &[("csrf", &csrf), ("client", "rp")]).await;
     assert_eq!(removal_response.location(), "/account?done=approval");
-    assert!(browser.get(removal_response.location()).await.contains_text("The access is withdrawn."));
+    assert!(browser.get(removal_response.location()).await.contains_text("Access removed."));
     assert_eq!(open_consent_page(&browser, &text).await.1.status, 200);
 }
 
@@ -225,7 +225,7 @@ async fn individually_requested_claims_are_listed_individually() {
     let claims = r#"{"userinfo":{"picture":null,"birthdate":null}}"#;
     let (_, page) =
         open_consent_page(&browser, &fixture.continuation("rp", &[("scope", "openid"), ("claims", claims)])).await;
-    assert!(page.contains_text("It learns your picture and date of birth."), "{}", page.text);
+    assert!(page.contains_text("It can see your picture and date of birth."), "{}", page.text);
     assert!(page.contains_text("see your picture") && !page.contains_text("your name"));
 }
 

@@ -164,10 +164,10 @@ async fn code_errors_are_explained() {
     fixture.advance_time(Duration::from_secs(700));
     assert_eq!(browser.open_and_submit("/device", &[("user_code", " ")]).await.status, 400);
     for (path, status, text) in [
-        (verification_link(&old), 410, "This code is too old"),
-        (verification_link(&denied), 410, "answered already"),
-        ("/device?user_code=AEIO-UAEI".to_owned(), 400, "This cannot be the code"),
-        ("/device?user_code=ZZZZ-ZZZZ".to_owned(), 400, "No device shows this code"),
+        (verification_link(&old), 410, "This code has expired"),
+        (verification_link(&denied), 410, "already been used"),
+        ("/device?user_code=AEIO-UAEI".to_owned(), 400, "This is not a valid code"),
+        ("/device?user_code=ZZZZ-ZZZZ".to_owned(), 400, "This code was not recognised"),
     ] {
         let page = browser.get(&path).await;
         assert_eq!(page.status, status, "{path}");

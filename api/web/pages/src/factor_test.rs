@@ -88,12 +88,15 @@ async fn authenticator_app_is_added_required_and_removed() {
 
     let later_browser = browser_after_password(&fixture, VERIFY_PATH).await;
     let wrong = later_browser.open_and_submit(VERIFY_PATH, &[("code", "000000")]).await;
-    assert!(wrong.status == 403 && wrong.contains_text("This code is not right."));
+    assert!(wrong.status == 403 && wrong.contains_text("This code is incorrect."));
     let code = next_code(&fixture, &app);
     assert_eq!(later_browser.open_and_submit(VERIFY_PATH, &[("code", &code)]).await.location(), "/home");
     let new_browser = browser_after_password(&fixture, VERIFY_PATH).await;
     assert!(
-        new_browser.open_and_submit(VERIFY_PATH, &[("code", &code)]).await.contains_text("This code was used already.")
+        new_browser
+            .open_and_submit(VERIFY_PATH, &[("code", &code)])
+            .await
+            .contains_text("This code has already been used.")
     );
     assert_eq!(new_browser.open_and_submit(VERIFY_PATH, &[("recovery", &codes[0])]).await.location(), "/home");
 
@@ -216,7 +219,7 @@ async fn first_required_factor_needs_email_link_bound_to_this_browser() {
     let csrf = browser.get("/account").await.field_value("csrf");
     let remove = [("csrf", csrf.as_str()), ("factor", "app"), ("sure", "/account/factors/remove")];
     let rejected = browser.post("/account/factors/remove", &remove).await;
-    assert!(browser.get(rejected.location()).await.contains_text("You have to have a second factor."));
+    assert!(browser.get(rejected.location()).await.contains_text("Your account requires a second factor."));
 }
 
 #[tokio::test]
@@ -274,7 +277,7 @@ async fn new_recovery_codes_replace_the_old_ones_and_a_reset_removes_everything(
         later_browser
             .open_and_submit(VERIFY_PATH, &[("recovery", &old[0])])
             .await
-            .contains_text("This is none of your recovery codes")
+            .contains_text("This recovery code is incorrect")
     );
     assert_eq!(later_browser.open_and_submit(VERIFY_PATH, &[("recovery", &new[9])]).await.location(), "/home");
 
@@ -305,7 +308,9 @@ async fn passwordless_sign_in_needs_user_verification_and_opt_in() {
     phone.flags = Passkey::USER_PRESENT;
     for passkey in [&mut phone, &mut key] {
         let other = fixture.browser();
-        assert!(submit_passkey(&other, "/login/passkey", passkey, &[]).await.contains_text("not enough by itself"));
+        assert!(
+            submit_passkey(&other, "/login/passkey", passkey, &[]).await.contains_text("works only as a second factor")
+        );
         assert!(!is_signed_in(&other).await);
         let other = browser_after_password(&fixture, VERIFY_PATH).await;
         assert_eq!(submit_passkey(&other, VERIFY_PATH, passkey, &[]).await.location(), "/home");

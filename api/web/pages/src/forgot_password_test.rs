@@ -43,7 +43,7 @@ async fn forgotten_password_link_is_sent_by_email() {
     assert_eq!(browser.get(&link).await.field_value("username"), "alice");
     let sent = browser.open_and_submit(&link, &[("username", " Alice ")]).await;
     assert_eq!((sent.status, sent.location()), (303, "/forgotten?done=sent"));
-    assert!(browser.get(sent.location()).await.contains_text("Look into your mailbox"));
+    assert!(browser.get(sent.location()).await.contains_text("Check your email"));
     let [link] = emailed_links(&fixture).try_into().unwrap();
     let set = fixture.browser().open_and_submit(&link, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD)]).await;
     assert_eq!(set.status, 303, "{}", set.text);
@@ -99,7 +99,7 @@ async fn response_is_the_same_for_unknown_usernames() {
     assert!(empty.contains_text("Enter your user name"));
     let forged = fixture.browser().post("/forgotten", &[("username", "bob")]).await;
     assert_eq!(forged.status, 403);
-    assert!(forged.contains_text("Please send it once more") && emailed_links(&fixture).len() == 1);
+    assert!(forged.contains_text("Please send it again") && emailed_links(&fixture).len() == 1);
 }
 
 #[tokio::test]

@@ -102,7 +102,7 @@ async fn administrator_requests_membership_like_any_user() {
     for browser in [&alice, &ada] {
         let page = browser.get("/account/groups").await;
         assert_eq!(page.text.matches("Awaiting approval").count(), 1, "{}", page.text);
-        assert!(page.contains_text("You are in no group yet."));
+        assert!(page.contains_text("You are not in any group yet."));
     }
     let page = bob.get(PAGE).await;
     assert!(

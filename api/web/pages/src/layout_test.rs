@@ -120,3 +120,12 @@ async fn autofocus_is_on_the_first_missing_field() {
     assert_eq!(focused_id(&browser.sign_in("/login", "alice", "wrong horse").await), "password");
     assert_eq!(focused_id(&browser.sign_in("/login", "", "").await), "username");
 }
+
+#[tokio::test]
+async fn error_page_shows_the_logo_or_else_the_icon() {
+    let fixture = Fixture::new();
+    let browser = fixture.browser();
+    assert!(browser.get("/link/x").await.text.contains("src=\"/woad/logo?or=icon\""));
+    assert_eq!(browser.get("/woad/logo?or=icon").await.headers["content-type"], "image/svg+xml");
+    assert_eq!(browser.get("/woad/logo").await.status, 404);
+}

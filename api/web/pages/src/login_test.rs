@@ -8,7 +8,7 @@ use woad_identity::{Caller, UserId};
 
 use crate::testing::{CALLBACK, Fixture, PASSWORD, PageExt, is_login_redirect, vo};
 
-const REJECTION_MESSAGE: &str = "The user name or password is not right, or the account cannot be used.";
+const REJECTION_MESSAGE: &str = "The user name or password is incorrect, or the account cannot be used.";
 const SESSION_COOKIE: &str = "__Host-woad";
 
 fn session_cookie(browser: &crate::testing::Browser<'_>) -> Option<String> {
@@ -29,7 +29,7 @@ async fn user_signs_in_and_sees_their_account() {
     }
     assert!(response.cookie("__Host-woad-csrf").unwrap().contains("Max-Age=0"));
     let account = browser.get("/account/security").await;
-    assert!(account.contains_text("alice") && account.contains_text("You are signed in at one place."));
+    assert!(account.contains_text("alice") && account.contains_text("1 active session"));
     let home = browser.get("/").await;
     assert_eq!((home.status, home.location()), (303, "/home"));
     let again = browser.get("/login").await;
@@ -125,7 +125,7 @@ async fn form_without_this_browsers_csrf_token_does_not_sign_in() {
     for csrf in ["", "x", Box::leak(other_csrf.into_boxed_str())] {
         let response = own_browser.post("/login", &login_fields(csrf)).await;
         assert_eq!(response.status, 403, "{csrf}");
-        assert!(response.contains_text("This form had expired."), "{csrf}");
+        assert!(response.contains_text("This form has expired."), "{csrf}");
         assert_eq!(response.field_value("username"), "alice");
         assert!(response.cookie(SESSION_COOKIE).is_none());
     }

@@ -32,7 +32,7 @@ async fn newly_mandatory_fields_are_filled_in_before_returning_to_client() {
     assert_eq!((response.status, response.location()), (303, "/login/profile"));
     let page = browser.get("/login/profile").await;
     assert!(
-        page.contains_text("needs to know this of you")
+        page.contains_text("needs these details")
             && page.contains_text("Institute")
             && !page.contains_text("Telephone")
     );

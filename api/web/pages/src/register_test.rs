@@ -65,7 +65,7 @@ async fn user_registers_confirms_is_approved_and_signs_in() {
     assert!(browser.get("/login").await.text.contains("href=\"/register\""));
     let sent = fill_slowly(&fixture, &browser, "/register", &MIRA).await;
     assert_eq!(sent.location(), "/register?done=sent", "{}", sent.text);
-    assert!(browser.get(sent.location()).await.contains_text("Now look into your mailbox"));
+    assert!(browser.get(sent.location()).await.contains_text("Check your email"));
 
     let path = latest_emailed_link(&fixture);
     assert_eq!(browser.open_and_submit(&path, &[]).await.location(), path);
@@ -158,7 +158,7 @@ async fn form_from_suspected_bot_is_shown_again_once() {
         let again = browser.submit_form("/register", &page, &fields).await;
         assert_eq!(again.status, 400);
         assert!(
-            again.contains_text("send it once more")
+            again.contains_text("send the form again")
                 && again.field_value("given_name") == "Mira"
                 && again.field_value("fax").is_empty()
         );
@@ -182,7 +182,7 @@ async fn errors_appear_beside_their_fields_and_other_values_are_kept() {
         (&[("email", "")][..], "email", "Please fill in “Email address”."),
         (&[("email", "mira"), ("affiliation", "MPI")], "email", "This is not an email address."),
         (&[("affiliation", "  ")], "affiliation", "Please fill in “Institute”."),
-        (&[("affiliation", "MPI"), ("website", "home")], "website", "This does not fit here."),
+        (&[("affiliation", "MPI"), ("website", "home")], "website", "This value is not valid."),
     ] {
         let rest = MIRA.into_iter().filter(|(name, _)| fields.iter().all(|(known, _)| known != name));
         let all_fields: Vec<_> = rest.chain(fields.iter().copied()).collect();

@@ -56,8 +56,7 @@ async fn private_key_is_rejected_and_never_echoed() {
     let rejected = add_key(&alice, private).await;
     assert!(rejected.status == 400 && rejected.contains_text("This is your private key"), "{}", rejected.text);
     assert!(!rejected.text.contains("b3BlbnNzaC1rZXk"));
-    for (key, text) in [("", "This is not a public key."), ("ssh-dss AAAA", "Keys of this kind are not safe any more.")]
-    {
+    for (key, text) in [("", "This is not a public key."), ("ssh-dss AAAA", "This type of key is no longer secure.")] {
         let rejected = add_key(&alice, key).await;
         assert!(rejected.status == 400 && rejected.contains_text(text), "{key}: {}", rejected.text);
     }

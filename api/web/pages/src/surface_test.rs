@@ -160,7 +160,7 @@ async fn invalid_requests_get_html_error_pages() {
     }
     let response = browser.send("GET", "/login", &[("host", "evil.example")], "").await;
     assert_eq!(response.status, 421);
-    assert!(response.contains_text("Nobody answers here"));
+    assert!(response.contains_text("Unknown site"));
     for file in ["/woad/style.css", "/woad/icon.svg"] {
         assert_eq!(
             browser.send("GET", file, &[("host", "evil.example")], "").await.status,
@@ -193,7 +193,7 @@ async fn every_error_page_shows_the_organisation_and_one_next_step() {
     let patch = RealmPatch { settings, ..RealmPatch::default() };
     fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
     let browser = fixture.browser();
-    for (path, title) in [("/nothing", "There is nothing here"), ("/link/x", "This link works no more")] {
+    for (path, title) in [("/nothing", "Page not found"), ("/link/x", "This link is no longer valid")] {
         let page = browser.send("GET", path, &[("accept", "text/html")], "").await;
         assert!(page.contains_text(title) && page.contains_text("The <Virtual> Organisation"), "{path}: {}", page.text);
         let links: Vec<_> = page.elements().into_iter().filter(|element| element.name == "a").collect();

@@ -45,7 +45,8 @@ async fn user_replaces_temporary_password_and_continues_to_client() {
     let policy = page.headers["content-security-policy"].to_str().unwrap();
     assert!(!policy.contains("form-action") && policy.contains("default-src 'none'"), "{policy}");
 
-    for (new, reason) in [(PASSWORD, "Choose another password than the temporary one."), ("short", "too short")] {
+    for (new, reason) in [(PASSWORD, "Choose a password that differs from the temporary one."), ("short", "too short")]
+    {
         let response = choose_password(&browser, new).await;
         assert_eq!(response.status, 400, "{new}");
         assert!(response.contains_text(reason), "{new}: {}", response.text);
@@ -102,7 +103,7 @@ async fn form_for_one_user_cannot_set_another_users_password() {
     browser.sign_in("/login", "bob", PASSWORD).await;
     let response = browser.submit_form(PAGE, &for_alice, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD)]).await;
     assert_eq!(response.status, 403);
-    assert!(response.contains_text("This form had expired") && response.contains_text("bob"), "{}", response.text);
+    assert!(response.contains_text("This form has expired") && response.contains_text("bob"), "{}", response.text);
     let response = browser.submit_form(PAGE, &response, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD)]).await;
     assert_eq!(response.location(), "/home");
     assert_eq!(fixture.browser().sign_in("/login", "alice", PASSWORD).await.location(), PAGE, "alice is unchanged");
@@ -115,7 +116,7 @@ async fn one_time_link_cannot_keep_the_temporary_password() {
     let browser = fixture.browser();
     let response = browser.open_and_submit(&link, &[("password", PASSWORD), ("again", PASSWORD)]).await;
     assert_eq!(response.status, 400);
-    assert!(response.contains_text("Choose another password than the temporary one."), "{}", response.text);
+    assert!(response.contains_text("Choose a password that differs from the temporary one."), "{}", response.text);
     let response = browser.submit_form(&link, &response, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD)]).await;
     assert_eq!(response.status, 303, "{}", response.text);
 }

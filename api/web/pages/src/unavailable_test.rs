@@ -16,7 +16,7 @@ async fn without_quorum_sign_in_fails_with_an_explanation() {
     let consent = fixture.continuation("rp", &[]);
     let retry = Duration::from_millis(300);
     for (error, expected) in [
-        (StoreError::Unavailable { retry_after: retry }, "Not possible right now"),
+        (StoreError::Unavailable { retry_after: retry }, "Temporarily unavailable"),
         (StoreError::OutcomeUnknown { attempt: AttemptId([0; 16]) }, "The outcome is not known"),
     ] {
         let is_within_grace = false;
@@ -69,7 +69,7 @@ async fn sign_ins_beyond_the_hashing_pool_capacity_are_rejected() {
         statuses.sort_unstable();
         assert_eq!(statuses, [303, 503]);
         let error = if first.status == 503 { first } else { second };
-        assert!(error.contains_text("Not possible right now"));
+        assert!(error.contains_text("Temporarily unavailable"));
         assert!(error.headers.contains_key("retry-after"));
     }
 }

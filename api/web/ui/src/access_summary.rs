@@ -15,7 +15,7 @@ use crate::scopes::{self, CustomScopeDescriptions};
 
 /// The summary of a client's access, for `templates/access.html`.
 pub struct AccessSummary {
-    /// Sentences such as "It learns your name and groups."
+    /// Sentences such as "It can see your name and groups."
     pub disclosures: Vec<String>,
     /// The remaining permissions, one sentence each.
     pub permissions: Vec<PermissionLine>,
@@ -194,7 +194,7 @@ mod tests {
         assert_eq!(
             summarise(Lang::En, requested, JwtProfile::Wlcg),
             [
-                "It learns your name, profile, e-mail address and groups.",
+                "It can see your name, profile, email address and groups.",
                 "It keeps this access while you are away.",
                 "It can read, change and delete data in any folder.!",
                 "It can start computing jobs in your name.!",
@@ -232,13 +232,13 @@ mod tests {
     #[test]
     fn summary_lists_the_claims_that_tokens_disclose() {
         for (scopes, profile, expected) in [
-            ("openid", JwtProfile::Iam, "It learns who you are here."),
-            ("openid profile", JwtProfile::Iam, "It learns your name, profile and groups."),
-            ("openid profile", JwtProfile::Wlcg, "It learns your name and profile."),
-            ("openid claim:name claim:picture claim:nickname", JwtProfile::Wlcg, "It learns your name and picture."),
-            ("openid", JwtProfile::Kc, "It learns your groups."),
-            ("openid groups", JwtProfile::Wlcg, "It learns your groups."),
-            ("entitlements wlcg.groups:/a", JwtProfile::Aarc, "It learns your groups."),
+            ("openid", JwtProfile::Iam, "It can identify your account."),
+            ("openid profile", JwtProfile::Iam, "It can see your name, profile and groups."),
+            ("openid profile", JwtProfile::Wlcg, "It can see your name and profile."),
+            ("openid claim:name claim:picture claim:nickname", JwtProfile::Wlcg, "It can see your name and picture."),
+            ("openid", JwtProfile::Kc, "It can see your groups."),
+            ("openid groups", JwtProfile::Wlcg, "It can see your groups."),
+            ("entitlements wlcg.groups:/a", JwtProfile::Aarc, "It can see your groups."),
         ] {
             assert_eq!(summarise(Lang::En, scopes, profile), [expected], "{scopes} {profile:?}");
         }

@@ -111,7 +111,7 @@ fn every_message_is_used_and_every_used_message_exists() {
 
 #[test]
 fn numbers_select_the_right_plural_form() {
-    assert_eq!(Lang::En.with("account-session-count", "count", 1), "You are signed in at one place.");
+    assert_eq!(Lang::En.with("account-session-count", "count", 1), "1 active session");
     assert_eq!(Lang::De.with("account-session-count", "count", 3), "Sie sind an 3 Stellen angemeldet.");
     // In French, zero takes the singular form.
     assert_eq!(Lang::Fr.with("duration-days", "count", 0), "0 jour");

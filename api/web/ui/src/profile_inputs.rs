@@ -34,13 +34,20 @@ pub fn build_input(lang: Lang, field: &ProfileField, requirement: FieldRequireme
         ProfileField::Birthdate => ("bday", "text"),
         ProfileField::Attribute(_) => ("off", "text"),
     };
-    FormInput {
-        kind: if *field == ProfileField::Address { InputKind::TextArea } else { InputKind::SingleLine(mode) },
+    let mut input = FormInput {
+        kind: match field {
+            ProfileField::Address => InputKind::TextArea,
+            ProfileField::Birthdate => InputKind::Date,
+            _ => InputKind::SingleLine(mode),
+        },
         value,
-        hint: if *field == ProfileField::Birthdate { lang.text("field-birthdate-hint") } else { String::new() },
         required: requirement == FieldRequirement::Mandatory,
         ..FormInput::single_line(field.name(), label(lang, field), autocomplete)
+    };
+    if *field == ProfileField::Birthdate && input.input_type() != "date" {
+        input.hint = lang.text("field-birthdate-hint");
     }
+    input
 }
 
 /// Builds the inputs for the requested fields, with these values.

@@ -29,7 +29,7 @@ enum ScopeMessage<'a> {
 /// The message for a scope that discloses a single claim.
 const CLAIM_MESSAGE: &str = "scope-thing";
 
-/// Returns the key of the message that names a claim's content, as a continuation of "It learns your …".
+/// Returns the key of the message that names a claim's content, as a continuation of "It can see your …".
 #[must_use]
 pub fn claim_message_key(claim: &str) -> &'static str {
     match claim {
@@ -219,7 +219,7 @@ mod tests {
     fn scopes_are_described_in_plain_language() {
         let bdi = |text: &str| format!("<bdi dir=\"auto\">{text}</bdi>");
         let table = [
-            ("openid", "know who you are here".to_owned()),
+            ("openid", "identify your account".to_owned()),
             ("storage.read:/", "read data in any folder".to_owned()),
             ("storage.read:/data", format!("read data in {}", bdi("/data"))),
             ("storage.modify:/a:/b", format!("change and delete data in {}", bdi("/a:/b"))),

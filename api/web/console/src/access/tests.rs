@@ -353,7 +353,7 @@ async fn users_see_realm_defined_scope_descriptions() {
     let list = follow_redirect(&ada, created).await;
     assert!(
         page_text(&list).contains("It can move the beam.")
-            && page_text(&list).contains("It can know who you are here.")
+            && page_text(&list).contains("It can identify your account.")
     );
     let changed = ada.open_and_submit("/access/scopes/1", &[("words", "stop the beam")]).await;
     assert!(page_text(&follow_redirect(&ada, changed).await).contains("It can stop the beam."));
@@ -361,7 +361,7 @@ async fn users_see_realm_defined_scope_descriptions() {
     let list = follow_redirect(&ada, standard_scope_response).await;
     assert!(page_text(&list).contains("It can write to you."));
     let undone = ada.submit_form_to("/access/scopes", &list, "/access/scopes/email", &[]).await;
-    assert!(page_text(&follow_redirect(&ada, undone).await).contains("It can see your e-mail address."));
+    assert!(page_text(&follow_redirect(&ada, undone).await).contains("It can see your email address."));
     let power = ada.open_and_submit("/access/scopes/new", &[("scope", "scim:all"), ("words", "x")]).await;
     assert!(power.contains_text("This prefix is reserved for administrative scopes."));
     assert!(!list.text.contains("/access/scopes/scim:read"), "this scope has no link to a detail page");

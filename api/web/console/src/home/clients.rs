@@ -22,8 +22,10 @@ pub(super) struct ClientLink {
     /// `None` if the client has no website, such as a command-line tool.
     pub(super) href: Option<String>,
     pub(super) name: String,
-    /// The client's description; may be empty.
+    /// The client's description, or else the host of its website; may be empty.
     pub(super) text: String,
+    /// Whether the client chose its own name. The text is then always the host, so that it cannot pass for another.
+    pub(super) is_self_registered: bool,
 }
 
 /// The links of one page.
@@ -43,10 +45,16 @@ fn website(client: &Client) -> Option<String> {
 }
 
 fn to_link(client: &StoredRecord<Clients>) -> ClientLink {
+    let href = website(&client.row);
+    let is_self_registered = client.row.dynamically_registered;
+    let description = to_single_line(&client.row.client_description, MAX_DESCRIPTION_CHARS);
+    let url = href.as_deref().and_then(|href| Url::parse(href).ok());
+    let host = url.as_ref().and_then(Url::host_str).filter(|_| is_self_registered || description.is_empty());
     ClientLink {
-        href: website(&client.row),
+        href,
         name: client_summary::display_name(client).to_owned(),
-        text: to_single_line(&client.row.client_description, MAX_DESCRIPTION_CHARS),
+        text: host.map_or(description, str::to_owned),
+        is_self_registered,
     }
 }
 

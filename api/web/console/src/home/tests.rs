@@ -41,7 +41,15 @@ async fn home_shows_clients_groups_and_pending_tasks() {
     fixture.run_operation(|tx| add_member(tx, &vo(), MIRA, group, period, Provenance::Administrator, &caller));
     let page = mira.get("/home").await;
     assert!(page.contains_text("badge warn") && page.contains_text("Your membership of atlas expires soon"));
-    assert!(mira.get("/home?done=tab").await.contains_text("What you typed waits in the other tab."));
+    assert!(mira.get("/home?done=tab").await.contains_text("Your form is still open in the other tab."));
+}
+
+#[tokio::test]
+async fn launcher_shows_the_host_of_a_client_without_a_description() {
+    let fixture = ConsoleFixture::new();
+    create_client(&fixture, "sky", "Sky viewer");
+    fixture.patch_client("sky", &ClientPatch { client_description: Some(String::new()), ..ClientPatch::default() });
+    assert!(fixture.browser("mira").get("/home").await.contains_text(">sky.example</small>"));
 }
 
 #[tokio::test]

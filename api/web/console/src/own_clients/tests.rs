@@ -36,7 +36,7 @@ async fn form_creates_one_client_and_shows_its_secret_once() {
     // Going back and submitting the form again creates no second client.
     let again = mira.submit_form_to(NEW, &form, NEW, &SKY).await;
     let page = mira.get(again.location()).await;
-    assert!(page.contains_text("This application was made already") && shown_secret(&page).is_none());
+    assert!(page.contains_text("This application has already been created") && shown_secret(&page).is_none());
     assert_eq!(owned_clients(&fixture, MIRA).len(), 1);
     assert!(mira.get(PATH).await.contains_text("Sky viewer"));
     // Every link on the page works for the user who sees it.
@@ -120,7 +120,7 @@ async fn new_secret_is_generated_once_and_only_after_confirmation() {
     fixture.advance_time(std::time::Duration::from_secs(1));
     let renew = format!("{href}/secret");
     let prompt = mira.submit_form_to(&href, &mira.get(&href).await, &renew, &[]).await;
-    assert!(prompt.contains_text("ceases to work at once") && shown_secret(&prompt).is_none());
+    assert!(prompt.contains_text("stops working immediately") && shown_secret(&prompt).is_none());
     let renewed = mira.submit_form_to(&renew, &prompt, &renew, &[]).await;
     assert!(shown_secret(&renewed).is_some());
     let again = mira.submit_form_to(&renew, &prompt, &renew, &[]).await;

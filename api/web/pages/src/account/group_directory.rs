@@ -29,6 +29,8 @@ pub(super) struct DirectoryRow {
     pub(super) full_name: String,
     pub(super) description: String,
     pub(super) is_member: bool,
+    /// Whether the search identifies this group, so that its row holds the request form.
+    pub(super) is_sought: bool,
     /// The URL of the request form.
     pub(super) href: String,
 }
@@ -36,6 +38,7 @@ pub(super) struct DirectoryRow {
 /// Finds the groups whose full name contains `text`.
 pub(super) async fn search(request: &AuthenticatedRequest, text: &str) -> Result<GroupDirectory, PageError> {
     let (lang, call) = (request.lang(), &request.page.call);
+    let sought = request.query_param("search").trim_matches('/');
     let directory = request.read_listings(Permission::ReadGroups, |reader, lists| {
         let found = lists.search_groups(text.trim_matches('/'), PAGE.range(call));
         let mut rows = Vec::new();
@@ -44,6 +47,7 @@ pub(super) async fn search(request: &AuthenticatedRequest, text: &str) -> Result
             rows.push(DirectoryRow {
                 description: to_single_line(&group.row.description, MAX_DESCRIPTION_CHARS),
                 is_member: reader.membership(request.user_id(), GroupId(id))?.is_some(),
+                is_sought: !sought.is_empty() && (found.total == 1 || full_name.eq_ignore_ascii_case(sought)),
                 href: urls::build("/account/groups", &[(GROUP, &full_name)]),
                 full_name,
             });

@@ -18,11 +18,12 @@ use woad_ui::menu::MenuSection;
 use woad_ui::pagination::{Pagination, row_range};
 
 use super::group_directory::{self, GroupDirectory};
-use super::join_group::{build_prompt, request_membership, requested_name, withdraw};
+use super::join_group::{build_prompt, notes_input, request_membership, requested_name, withdraw};
 use super::leave_group::leave;
 use super::page_layout;
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
+use crate::input::FormInput;
 use crate::layout::PageLayout;
 use crate::page;
 use crate::time_format::{self, FormattedTime};
@@ -41,6 +42,9 @@ struct OwnGroupsPage {
     paging: Pagination,
     requests: Vec<OwnRequestRow>,
     directory: GroupDirectory,
+    notes: FormInput,
+    /// Always empty: a rejected request is shown on a page of its own.
+    errors: FormErrors,
 }
 
 impl OwnGroupsPage {
@@ -143,6 +147,8 @@ fn build_page(
         csrf,
         is_group_unknown: false,
         directory,
+        notes: notes_input(request),
+        errors: FormErrors::empty(),
         paging: Pagination::new(lang, call, groups.len()),
         groups: groups.into_iter().skip(range.start).take(range.len()).collect(),
         requests: requests.into_iter().take(MAX_LISTED_REQUESTS).map(request_row).collect(),

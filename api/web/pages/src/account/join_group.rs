@@ -26,6 +26,18 @@ pub(super) fn requested_name(request: &AuthenticatedRequest) -> &str {
     request.form().get(GROUP).map_or_else(|| request.query_param(GROUP), trim).trim_matches('/')
 }
 
+/// Builds the field for the reason of a request.
+pub(super) fn notes_input(request: &AuthenticatedRequest) -> FormInput {
+    let lang = request.lang();
+    FormInput {
+        value: request.form().get(NOTES).unwrap_or_else(|| request.query_param(NOTES)).to_owned(),
+        kind: InputKind::TextArea,
+        hint: lang.text("groups-notes-hint"),
+        max_length: group_request::MAX_NOTES,
+        ..FormInput::single_line(NOTES, lang.text("groups-notes"), "off")
+    }
+}
+
 /// Builds the request form. Returns `None` if the group does not exist.
 pub(super) fn build_prompt(
     request: &AuthenticatedRequest,
@@ -35,18 +47,11 @@ pub(super) fn build_prompt(
     let reader = request.authorize_read(view, Permission::ReadGroups)?;
     let Some(group) = reader.group_by_full_name(requested_name(request))? else { return Ok(None) };
     let name = reader.full_name(group.id())?.unwrap_or_default();
-    let notes = FormInput {
-        value: request.form().get(NOTES).unwrap_or_else(|| request.query_param(NOTES)).to_owned(),
-        kind: InputKind::TextArea,
-        hint: lang.text("groups-notes-hint"),
-        max_length: group_request::MAX_NOTES,
-        ..FormInput::single_line(NOTES, lang.text("groups-notes"), "off")
-    };
     let description = &group.row.description;
     Ok(Some(ConfirmationPrompt {
         title: lang.with("groups-join-title", "group", name.as_str()),
         text: (!description.is_empty()).then(|| plain(description)).into_iter().collect(),
-        inputs: vec![notes],
+        inputs: vec![notes_input(request)],
         submit: lang.text("groups-ask"),
         action: "/account/groups".to_owned(),
         fields: vec![(GROUP.to_owned(), name)],

@@ -74,6 +74,8 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Securit
     let id = request.user_id();
     let access = request.authorize_read(view, Permission::ManageSessions(id))?;
     let (layout, csrf) = page_layout::load(request, view, MenuSection::Security)?;
+    let mut sessions = access.sessions(id)?;
+    sessions.sort_by_key(|stored| stored.key.1 != *session.hash());
     Ok(SecurityPage {
         csrf,
         error: None,
@@ -94,11 +96,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Securit
         },
         factors: factor::is_available(view).then_some(FactorsView::new(lang, &access.factors(id)?)),
         can_trust_devices: realm.row.trusted_device_days != 0,
-        sessions: access
-            .sessions(id)?
-            .iter()
-            .map(|stored| SessionRow::new(lang, stored, session, view.now()))
-            .collect(),
+        sessions: sessions.iter().map(|stored| SessionRow::new(lang, stored, session, view.now())).collect(),
         identities: identity_rows::list_linked_accounts(lang, &session.user().row),
         providers: provider::list_buttons(&request.page, view, None, None)?,
         layout,

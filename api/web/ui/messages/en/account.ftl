@@ -9,7 +9,7 @@ account-email-first = A link is sent to the address. Open it to confirm the addr
 account-email-new = New email address
 account-email-submit = Send the link
 account-email-sent = A link is on its way to { $address }. Open it within 24 hours.
-account-email-same = This is your address already.
+account-email-same = This is already your email address.
 account-email-too-many = Too many links were sent. Try again in an hour.
 account-email-confirm-title = Use this email address?
 account-email-confirm = Emails about your account will go to { $address }.
@@ -22,8 +22,8 @@ account-since = Member since
 account-until = Account expires on
 account-authorities = Role
 account-administrator = Administrator
-account-reader = Reader: may see everything here, and change nothing
-account-auditor = Auditor: may see everything here and what happened, and change nothing
+account-reader = Reader: read-only access
+account-auditor = Auditor: read-only access, including the audit log
 account-user-administrator = User administrator
 account-client-administrator = Client administrator
 account-sign-out = Sign out
@@ -43,27 +43,27 @@ account-identity-remove = Remove
 account-key-add = Add an SSH key
 account-key-text = Servers that use this account accept the key when you connect with SSH.
 account-key-key = Your public key
-account-key-hint = The line in the file whose name ends in .pub, such as id_ed25519.pub.
+account-key-hint = Paste the contents of your .pub file, such as id_ed25519.pub.
 account-key-name = Name
 account-key-name-hint = Such as “Laptop”.
 account-key-none = This is not a public key. A public key is a line that begins with ssh- or ecdsa-.
-account-key-private = This is your private key, which nobody else may have. It was not stored. Paste the one from the file whose name ends in .pub.
-account-key-weak = Keys of this kind are not safe any more. Make a new one with: ssh-keygen -t ed25519
+account-key-private = This is your private key, which must stay secret. It was not stored. Paste the contents of the .pub file instead.
+account-key-weak = This type of key is no longer secure. Generate a new one with: ssh-keygen -t ed25519
 account-key-taken = This key cannot be added: it belongs, or belonged, to another account.
-account-key-too-many = Your account has as many keys as it can have. Remove one first.
+account-key-too-many = You have the maximum number of SSH keys. Remove one first.
 account-key-added = The SSH key { $fingerprint } is added.
 account-key-removed = The SSH key { $fingerprint } is removed.
 
 account-login-remove-title = Remove this linked account?
 account-login-remove-text = Your account at { $issuer } will no longer belong to your account here. Only an administrator can link it again.
 account-login-removed = The linked account is removed.
-account-login-last = You could not sign in any more: this login is the only way into your account. Set a password first.
+account-login-last = You cannot remove this linked account, because it is the only way into your account. Set a password or add a passkey first.
 
 account-sessions = Sessions
 account-session-count =
     { $count ->
-        [one] You are signed in at one place.
-       *[other] You are signed in at { $count } places.
+        [one] 1 active session
+       *[other] { $count } active sessions
     }
 account-session-this = This session
 account-session-address = IP address
@@ -87,34 +87,34 @@ account-password-submit = Change password
 account-password-text = Changing your password signs you out everywhere and revokes all your tokens.
 
 account-certificate-ended = This certificate has expired. Link the renewed one.
-account-certificate-ends-soon = This certificate ends in { $duration }. Renew it, and sign in once with the new one.
+account-certificate-ends-soon = This certificate expires in { $duration }. Renew it, and sign in once with the new one.
 account-certificate-link = Link the certificate of this browser
 account-certificate-remove = Remove this certificate
-account-certificate-last = You could not sign in any more: this certificate is the only way into your account. Set a password or link another certificate first.
+account-certificate-last = You would be locked out: this certificate is the only way into your account. Set a password, add a passkey or link another certificate first.
 
 account-data = Your data
 account-data-text = A JSON file with everything that is stored about you.
 account-data-download = Download
 
-account-done-session = The session is ended.
-account-done-approval = The access is withdrawn.
+account-done-session = The session is signed out.
+account-done-approval = Access removed.
 account-done-certificate = The certificate is linked.
 account-done-joined = You have joined.
-account-done-merged = Your account has what you applied for.
+account-done-merged = Your request has been applied to your account.
 account-done-unlinked = The certificate is unlinked.
-account-wrong-password = The current password is not right.
+account-wrong-password = The current password is incorrect.
 
 password-hint = At least { $minimum } characters. A sentence of several words is a good password.
 password-need-current = Enter your current password.
 password-need-new = Enter a new password.
 password-need-again = Enter the new password a second time.
-password-differ = The two new passwords are not the same.
+password-differ = The new passwords do not match.
 password-short = The password is too short: it needs at least { $minimum } characters.
 password-long = The password is too long.
-password-character = The password holds a character that cannot be typed.
-password-common = This password is one of those that are tried first. Choose another.
-password-personal = The password is too close to your user name or e-mail address. Choose another.
-password-temporary = Choose another password than the temporary one.
+password-character = The password contains a character that cannot be typed.
+password-common = This password is too common. Choose another.
+password-personal = The password is too close to your user name or email address. Choose another.
+password-temporary = Choose a password that differs from the temporary one.
 password-pattern = The password does not follow the rules of { $organisation }.
 
 account-text = Your personal details and the data stored about you.

@@ -2,8 +2,8 @@
 common-logo = Logo of { $organisation }
 common-errors = Please check this:
 common-try-later = Too many attempts. Try again in { $duration }.
-common-expired = This form had expired. Please enter your password again.
-common-busy = There is much to do right now. Please try again in a moment.
+common-expired = This form has expired. Please enter your password again.
+common-busy = The service is busy. Please try again in a moment.
 common-failed = Error:
 list = { $items } and { $last }
 common-help = Help

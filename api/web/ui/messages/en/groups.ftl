@@ -1,5 +1,5 @@
 # Group membership requests: the pages for members and for approvers.
-groups-none = You are in no group yet.
+groups-none = You are not in any group yet.
 groups-managed = You manage it
 groups-until = Until
 groups-leave = Leave
@@ -35,7 +35,7 @@ groups-badge-requested = Requested
 groups-unknown = There is no group of this name.
 groups-member = You are in this group already.
 groups-asked = You have asked to join this group already.
-groups-too-many = Too many of your requests wait. Withdraw one, or ask again later.
+groups-too-many = You have too many pending requests. Withdraw one, or try again later.
 groups-too-early = This is not possible yet: the organisation's servers are being upgraded.
 groups-own = Your requests
 groups-pending = Awaiting approval

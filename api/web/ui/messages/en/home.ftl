@@ -1,6 +1,6 @@
 # The start page after sign-in.
 home-tab = You are signed in again
-home-tab-text = What you typed waits in the other tab. You can close this one.
+home-tab-text = Your form is still open in the other tab. You can close this one.
 home-nothing = No applications yet
 home-nothing-text = Applications appear here once you have signed in to them.
 home-aup = Please sign the acceptable use policy

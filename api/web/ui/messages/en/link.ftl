@@ -1,5 +1,5 @@
 # One-time links.
 link-title-administrator = Welcome, administrator
 link-title-password = Set your password
-link-text = The account { $user } at { $organisation } gets its password here. This link works once.
+link-text = Choose a password for the account { $user } at { $organisation }. This link works once.
 link-submit = Set password

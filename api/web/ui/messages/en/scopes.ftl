@@ -1,6 +1,6 @@
 # Descriptions of the access that a client is granted.
-learns = It learns your { $things }.
-learns-who = It learns who you are here.
+learns = It can see your { $things }.
+learns-who = It can identify your account.
 learns-name = name
 learns-profile = profile
 learns-user-name = user name
@@ -10,7 +10,7 @@ learns-gender = gender
 learns-birthdate = date of birth
 learns-time-zone = time zone
 learns-language = language
-learns-email = e-mail address
+learns-email = email address
 learns-phone = telephone number
 learns-address = postal address
 learns-groups = groups
@@ -31,10 +31,10 @@ can-jobs-change = change
 can-jobs-stop = stop
 
 # Scope descriptions. Each completes the sentence "It can …".
-scope-openid = know who you are here
+scope-openid = identify your account
 scope-thing = see your { $thing }
 scope-profile = see your name and profile
-scope-email = see your e-mail address
+scope-email = see your email address
 scope-address = see your postal address
 scope-phone = see your telephone number
 scope-offline-access = keep this access while you are away
@@ -49,7 +49,7 @@ scope-storage-read = read data in { $path }
 scope-storage-create = add data in { $path }
 scope-storage-modify = change and delete data in { $path }
 scope-storage-stage = have data in { $path } brought from tape to disk
-scope-storage-poll = see how far staging in { $path } is
+scope-storage-poll = see the progress of staging in { $path }
 scope-storage-all = any folder
 scope-compute-read = see your computing jobs
 scope-compute-create = start computing jobs in your name
