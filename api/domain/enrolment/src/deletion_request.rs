@@ -18,8 +18,6 @@ use crate::recipients::administrator_recipients;
 pub const MAX_REASON: usize = 1_000;
 /// The maximum number of requests in a listing. Newer requests appear as older ones are decided.
 const MAX_LISTED: usize = 200;
-/// The maximum number of administrators who are notified of a request.
-const MAX_RECIPIENTS: usize = 50;
 
 /// An error from creating, cancelling or deciding a deletion request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -227,7 +225,7 @@ fn notify(
     if !email::is_email_enabled(&realm.row) {
         return Ok(());
     }
-    for (position, recipient) in recipients.iter().take(MAX_RECIPIENTS).enumerate() {
+    for (position, recipient) in recipients.iter().take(email::MAX_RECIPIENTS).enumerate() {
         let request = EmailRequest { kind, recipient, values: values.clone(), topic: "", valid_until: None };
         let _undeliverable = email::send(tx, realm, &request, derive_randomness(random, position))?;
     }

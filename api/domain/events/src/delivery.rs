@@ -305,7 +305,9 @@ fn notify_administrators(
     let realm = &target.realm;
     let id = &target.subscription.key.1;
     let values = json!({ "receiver": id, "answer": response, "link": email::absolute_url(&realm.row, "/webhooks") });
-    for (index, recipient) in (0..=u8::MAX).zip(woad_enrolment::administrator_recipients(tx, realm)?) {
+    for (index, recipient) in
+        (0..=u8::MAX).take(email::MAX_RECIPIENTS).zip(woad_enrolment::administrator_recipients(tx, realm)?)
+    {
         random[0] = index;
         let mailing = EmailRequest {
             kind: EmailKind::SubscriptionDisabled,

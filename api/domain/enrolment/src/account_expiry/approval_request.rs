@@ -10,7 +10,7 @@ use woad_identity::lifecycle::last_use::{self, TimestampKey};
 use woad_identity::realms::realm::Realms;
 
 use super::{ExpiryTally, stage_email};
-use crate::email::EmailKind;
+use crate::email::{EmailKind, MAX_RECIPIENTS};
 use crate::message_id::derive_randomness;
 use crate::recipients::administrator_recipients;
 
@@ -41,7 +41,7 @@ pub fn request_approval(
     last_use::record(tx, &realm.key, TimestampKey::ApprovalRequested)?;
     let recipients = administrator_recipients(tx, realm)?;
     let values = json!({ "people": users.awaiting_approval(), "all": users.total, "clients": clients.awaiting_approval(), "realm": realm.key.as_str() });
-    for (position, recipient) in recipients.iter().enumerate() {
+    for (position, recipient) in recipients.iter().take(MAX_RECIPIENTS).enumerate() {
         let kind = EmailKind::ExpiriesPendingApproval;
         let topic = format!("ends waiting {}", recipient.email.to_lowercase());
         let _ignored_email_error = stage_email::send(

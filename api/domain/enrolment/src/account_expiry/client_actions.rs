@@ -13,7 +13,7 @@ use woad_identity::{Caller, ClientId, RecordKey as _};
 
 use super::{LifecycleAction, LifecycleActionError, load_state, stage_email};
 use crate::dates::format_last_full_day;
-use crate::email::{EmailKind, EmailRecipient};
+use crate::email::{EmailKind, EmailRecipient, MAX_RECIPIENTS};
 use crate::message_id::derive_randomness;
 
 /// Returns a client's owners and contacts, without duplicate addresses.
@@ -34,6 +34,7 @@ fn list_recipients(
     );
     let mut seen_addresses = BTreeSet::new();
     recipients.retain(|recipient| seen_addresses.insert(recipient.email.to_lowercase()));
+    recipients.truncate(MAX_RECIPIENTS);
     Ok(recipients)
 }
 

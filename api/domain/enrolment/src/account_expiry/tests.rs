@@ -316,3 +316,22 @@ fn administrators_are_asked_weekly_until_nothing_awaits_approval() {
     fixture.memory_store.run(|tx| clear_approval_request(tx, &realm, &job_caller())).unwrap();
     assert!(!is_awaiting_approval());
 }
+
+#[test]
+fn approval_request_to_many_administrators_fits_into_a_transaction() {
+    let fixture = new_fixture(SettingsPatch::default());
+    for number in 1..=100 {
+        let id = UserId([number; 16]);
+        fixture.insert_user(id, &format!("admin{number}"), "", None);
+        fixture.run_operation(|tx| user::grant_authority(tx, &vo(), id, Authority::Administrator, &job_caller()));
+    }
+    let (realm, tally) = (realm_row(&fixture), ExpiryTally { total: 1_000, affected: 300 });
+    // The second request replaces the emails of the first, which are still queued.
+    for _ in 0..2 {
+        fixture.advance_time(DAY * 7);
+        fixture.memory_store.run(|tx| request_approval(tx, &realm, tally, tally, [3; 10], &job_caller())).unwrap();
+        // Jobs also write a few records for each recipient.
+        let mutations = fixture.memory_store.last_entry_size().mutations;
+        assert!((300..700).contains(&mutations), "{mutations}");
+    }
+}

@@ -19,7 +19,7 @@ mod tests;
 
 pub use kind::EmailKind;
 pub use link_randomness::LinkRandomness;
-pub use send::{EmailRecipient, EmailRequest, absolute_url, full_name, is_email_enabled, send};
+pub use send::{EmailRecipient, EmailRequest, MAX_RECIPIENTS, absolute_url, full_name, is_email_enabled, send};
 
 pub(crate) use send::send_with_priority;
 pub use template::{MAX_SOURCE_BYTES, RenderedEmail, TemplateError};

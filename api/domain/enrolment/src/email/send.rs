@@ -15,6 +15,9 @@ use super::template::RenderedEmail;
 
 /// The maximum length of the name in a greeting, in characters.
 const MAX_NAME: usize = 100;
+/// The maximum number of recipients that one transaction notifies of an event. An email that replaces a queued one takes
+/// about a dozen of the transaction's 1,024 mutations.
+pub const MAX_RECIPIENTS: usize = 50;
 
 /// The recipient of an email.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
