@@ -18,7 +18,7 @@ const BATCH_SIZE: usize = 100;
 
 /// The interval at which the token counts per client are written.
 const CLIENT_FLUSH_INTERVAL: Duration = Duration::from_secs(3600);
-/// The time that a stopping node spends on writing the token counts per client.
+/// The time that a stopping node spends on writing its counts.
 const FINAL_FLUSH_TIMEOUT: Duration = Duration::from_millis(300);
 
 /// Runs until `stop` is cancelled.
@@ -29,11 +29,10 @@ pub(super) async fn run(services: Services, node: u64, stop: CancellationToken) 
         let pause = started.as_ref().map_or(RETRY_DELAY, |now| stats::flush_delay(*now));
         if tokio::time::timeout(pause, stop.cancelled()).await.is_ok() {
             if let Ok(started) = started {
-                let _ = tokio::time::timeout(
-                    FINAL_FLUSH_TIMEOUT,
-                    flush_client_counts(&services, stats::day_number(started)),
-                )
-                .await;
+                let day = stats::day_number(started);
+                let flush =
+                    async { tokio::join!(flush_counts(&services, node, day), flush_client_counts(&services, day)) };
+                let _ = tokio::time::timeout(FINAL_FLUSH_TIMEOUT, flush).await;
             }
             return;
         }
@@ -119,10 +118,13 @@ mod tests {
         sleep_seconds(31).await;
         record_tokens();
         sleep_seconds(301).await;
+        assert_eq!(services.stats.pending(&realm).tokens, 0);
+        // A stopping node writes what it has counted since.
+        record_tokens();
         stop.cancel();
         task.await.unwrap();
         let records = memory.with_view(|view| view.scan::<DailyStats>(&realm, None, 9)).unwrap();
         let days: Vec<_> = records.iter().map(|stored| (stored.key.1, stored.key.2, stored.row.tokens)).collect();
-        assert_eq!(days, [(19_999, 7, 1_000), (20_000, 7, 1_000)]);
+        assert_eq!(days, [(19_999, 7, 1_000), (20_000, 7, 2_000)]);
     }
 }
