@@ -312,6 +312,7 @@ pub(crate) const INVITATION_BY_TOKEN: IndexId = IndexId(150);
 pub(crate) const INVITATION_LINK_BY_TOKEN: IndexId = IndexId(360);
 pub(crate) const CONSENTS_BY_CLIENT: IndexId = IndexId(170);
 pub(crate) const CLIENTS_WITH_HOME_PAGE: IndexId = IndexId(171);
+pub(crate) const CLIENTS_BY_OLD_SECRET_EXPIRY: IndexId = IndexId(375);
 pub(crate) const ERASED_BY_FINGERPRINT: IndexId = IndexId(164);
 pub(crate) const ERASURES_IN_PROGRESS: IndexId = IndexId(165);
 pub(crate) const LOGOUTS_DUE: IndexId = IndexId(172);

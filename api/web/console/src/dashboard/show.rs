@@ -55,6 +55,7 @@ fn load_page(
     }
     let mut tasks = tasks::pending_decisions(view, request)?;
     tasks.extend(tasks::administrator_tasks(view, request)?);
+    tasks.extend(tasks::secret_rotations(view, request)?);
     tasks.sort_by_key(|task| task.tone != "bad");
     let usage = load_usage(view, realm, &request.page.services.stats.pending(realm), &request.caller)?;
     let checklist = users.map_or(Ok(None), |users| Checklist::load(view, request, users.total))?;

@@ -6,6 +6,7 @@ use woad_authorization::AuthorizationResult;
 use woad_enrolment::PendingCounts;
 use woad_identity::UserId;
 use woad_identity::access::{Permission, ReadAccess};
+use woad_identity::clients::client;
 use woad_identity::events::outbox;
 use woad_identity::lifecycle::aup;
 use woad_identity::lifecycle::last_use::{self, TimestampKey};
@@ -14,14 +15,15 @@ use woad_identity::realms::realm::RegistrationMode;
 use woad_identity::transaction_step::OperationError;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::i18n::Lang;
-use woad_ui::support;
-use woad_ui::time_format;
+use woad_ui::{client_summary, support, time_format};
 
 use crate::users::filter;
-use crate::{event_subscriptions, identity_sources};
+use crate::{clients, event_subscriptions, identity_sources};
 
 /// The maximum number of expiring accounts that are checked for recent use.
 const MAX_ACTIVITY_LOOKUPS: usize = 500;
+/// The maximum number of unfinished secret rotations that are shown.
+const MAX_ROTATIONS: usize = 3;
 /// An account counts as in use if its user signed in within this time.
 const RECENT_LOGIN_MS: u64 = 7 * DAY_MS;
 
@@ -141,6 +143,26 @@ pub(super) fn administrator_tasks(
         let detail = lang.text("overview-aup-detail");
         tasks.push(
             AdminTask::new(message, detail, "/settings/rules", lang.text("overview-write")).with_icon("warn", "log"),
+        );
+    }
+    Ok(tasks)
+}
+
+/// Lists the clients whose old secret expires next.
+pub(super) fn secret_rotations(view: &View<'_>, request: &AuthenticatedRequest) -> Result<Vec<AdminTask>, AbortError> {
+    if !request.has_permission(view, Permission::ManageClients)? {
+        return Ok(Vec::new());
+    }
+    let lang = request.lang();
+    let mut tasks = Vec::new();
+    for stored in client::list_in_rotation(view, request.realm(), MAX_ROTATIONS, &request.caller)? {
+        let Some(old) = stored.row.old_secret(view.now()) else { continue };
+        let message = lang.with("overview-rotation", "name", client_summary::display_name(&stored));
+        let detail =
+            lang.with("overview-rotation-detail", "day", time_format::format_date_time(lang, old.expires_ms).text);
+        let href = clients::href(&stored.key.1, "/credentials");
+        tasks.push(
+            AdminTask::new(message, detail, &href, lang.text("overview-rotation-finish")).with_icon("warn", "key"),
         );
     }
     Ok(tasks)

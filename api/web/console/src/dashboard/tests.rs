@@ -4,6 +4,7 @@ use raft_store_core::{DAY, DAY_MS, Read as _, Timestamp};
 use woad_enrolment::{account_expiry, group_request};
 use woad_identity::authentication::session::{self, Amr, SessionParams};
 use woad_identity::authentication::signin::{self, NewSession, PasswordProof, SignInProgress};
+use woad_identity::clients::client;
 use woad_identity::events::stats::{self, UsageCounter, UsageCounts, WINDOW_DAYS};
 use woad_identity::lifecycle::last_use::{self, TimestampKey};
 use woad_identity::opaque_token::OpaqueToken;
@@ -252,4 +253,19 @@ async fn approval_covers_only_the_expiries_shown() {
     let overview = ada.get(approved.headers["location"].to_str().unwrap()).await;
     assert!(overview.contains_text("One account or application ends now."), "{}", overview.text);
     assert!(ada.get("/overview/ends").await.contains_text("No expiries await approval"));
+}
+
+#[tokio::test]
+async fn secret_rotation_is_a_task_until_the_old_secret_expires() {
+    let fixture = ConsoleFixture::new();
+    fixture.insert_robot_client();
+    let id = fixture.read_as_system(|reader| reader.clients(None, 1)).remove(0).key.1;
+    let (secret, system) = (client::ClientSecret::from_random(&[1; 64]), Caller::system());
+    let has_task = async |name: &str| fixture.browser(name).get("/overview").await.contains_text("Finish rotation");
+    assert!(!has_task("ada").await);
+    fixture.run_operation(|tx| client::rotate_secret_with_overlap(tx, &vo(), &id, &secret, 3600, &system));
+    fixture.run_operation(|tx| admin_role::grant_permanently(tx, &vo(), Role::Auditor, MIRA, &system));
+    assert!(has_task("ada").await && !has_task("mira").await);
+    fixture.advance_time(DAY);
+    assert!(!has_task("ada").await);
 }

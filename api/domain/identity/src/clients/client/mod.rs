@@ -33,6 +33,7 @@ mod reset_credentials;
 mod revoke_tokens;
 mod role_audiences;
 mod rotate_secret;
+mod rotation_index;
 pub(crate) mod saml;
 mod search;
 mod secret;
@@ -90,10 +91,13 @@ pub use revoke_tokens::{revoke_access_tokens, revoke_tokens};
 pub(crate) use role_audiences::ClientsWithRoleAudience;
 pub use role_audiences::has_unknown_role_audience;
 pub use rotate_secret::{RevocationScope, SecretNotUsedError, is_current_secret, rotate_secret};
+pub use rotation_index::ClientsByOldSecretExpiry;
 pub use saml::SamlSettings;
 pub use search::{ClientMatch, ClientOrder, ClientSearch, SearchField};
 pub use secret::{ClientSecret, MIN_SECRET_CHARS};
-pub use secret_overlap::{MAX_OVERLAP_SECONDS, SecretOverlapError, revoke_old_secret, rotate_secret_with_overlap};
+pub use secret_overlap::{
+    MAX_OVERLAP_SECONDS, SecretOverlapError, list_in_rotation, revoke_old_secret, rotate_secret_with_overlap,
+};
 pub use secret_use::{PendingSecretUse, SecretUse, SecretUseTracker, write_secret_uses};
 pub use update::update;
 pub use uris::is_redirect as is_redirect_uri;

@@ -8,6 +8,7 @@ use super::field_enums::{AssertionAlg, AuthMethod, CertificateName, GrantType, I
 use super::forward_auth::{ClientsByOriginHost, ClientsWithOriginHost};
 use super::home_page::ClientsWithHomePage;
 use super::role_audiences::{ClientsByRoleAudience, ClientsWithRoleAudience};
+use super::rotation_index::ClientsByOldSecretExpiry;
 use super::saml::SamlSettings;
 use super::workload_binding::{ClientsByWorkloadIssuer, ClientsWithWorkloadIssuer};
 use crate::ids::{ClientId, RealmId};
@@ -308,6 +309,7 @@ impl Table for Clients {
         ClientsByWorkloadIssuer,
         DocumentClientsByRealm,
         ClientsByOriginHost,
+        ClientsByOldSecretExpiry,
     );
     type Sets = (
         ClientsWithRoleAudience,

@@ -1,14 +1,15 @@
 //! Rotation without an outage: the old secret stays valid beside the new one for a limited time.
 
-use raft_store_core::{ClusterLevel, Read, Timestamp, Tx, TxDecision};
+use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Timestamp, Tx, TxDecision, View};
 use serde_json::json;
 
 use super::error::{ClientNotFoundError, ClientOperationError};
 use super::load_authorized::load_authorized;
-use super::record::SecretHash;
+use super::record::{Clients, SecretHash};
 use super::rotate_secret::SecretNotUsedError;
+use super::rotation_index::ClientsByOldSecretExpiry;
 use super::secret::{self, ClientSecret, SecretKey};
-use crate::access::Caller;
+use crate::access::{self, Caller, Permission};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId};
 use crate::{TxResult, fail};
@@ -119,4 +120,22 @@ pub fn revoke_old_secret(
     super::put(tx, realm, id, &row)?;
     write_access.record_event(tx, "client.revoke_old_secret", id.as_str(), json!({"tokens_ended": false}))?;
     Ok(TxDecision::Commit(Ok(())))
+}
+
+/// Lists at most `limit` of the organisation's own clients that have an old secret, the next to expire first.
+///
+/// # Errors
+/// When storage fails, or the caller may not read clients.
+pub fn list_in_rotation(
+    view: &View<'_>,
+    realm: &RealmId,
+    limit: usize,
+    caller: &Caller,
+) -> Result<Vec<StoredRecord<Clients>>, AbortError> {
+    access::authorize_read(view, realm, caller, Permission::ReadClients)?;
+    // Expired secrets stay in the index. The cursor that skips them needs the key of any client.
+    let Some(oldest) = view.page_index::<ClientsByOldSecretExpiry>(realm, None, 1)?.pop() else {
+        return Ok(Vec::new());
+    };
+    view.page_index::<ClientsByOldSecretExpiry>(realm, Some((&(realm.clone(), view.now().0), &oldest.key)), limit)
 }
