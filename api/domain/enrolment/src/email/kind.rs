@@ -257,6 +257,8 @@ email_kinds! {
     /// Many accounts or clients are due to be suspended or removed, and an administrator must approve; sent at most
     /// once a week.
     ExpiriesPendingApproval "ends-waiting" { "people": 300, "all": 1000, "clients": 0, "realm": "vo" },
+    /// An administrator tests the delivery and appearance of emails.
+    Test "test",
 }
 
 impl EmailKind {

@@ -4,6 +4,7 @@
 //! email is an [`EmailKind`]: a line in `kind.rs`, and a text for each language in `email-templates/`. A realm can
 //! [replace](overrides) each text.
 
+pub mod delivery_check;
 mod html;
 mod kind;
 mod link_randomness;

@@ -29,6 +29,7 @@ impl EmailKind {
             | Self::Invitation
             | Self::InvitationClaimed
             | Self::InvitationApproved
+            | Self::Test
             | Self::SubscriptionDisabled
             | Self::ExpiriesPendingApproval => Priority::Urgent,
             Self::PasswordChanged

@@ -4,6 +4,7 @@ use axum::response::Response;
 use fluent_bundle::FluentArgs;
 use http::header::SET_COOKIE;
 use raft_store_core::{AbortError, DAY, View};
+use woad_enrolment::email::delivery_check::has_sent_test_email;
 use woad_enrolment::group_request::display_name;
 use woad_enrolment::invitation;
 use woad_http::page::PageCall;
@@ -90,7 +91,7 @@ fn build_steps(
     let has_name = !realm.row.display_name.is_empty();
     let (name_action, name_href) =
         if has_name { ("setup-help-action", "/settings/help") } else { ("setup-name-action", "/settings/name") };
-    Ok(vec![
+    let mut steps = vec![
         step(
             has_name && support::href(&realm.row).is_some(),
             ["setup-name", "setup-name-detail", name_action],
@@ -126,7 +127,12 @@ fn build_steps(
             ["setup-invite", "setup-invite-detail", "overview-invite"],
             ["/requests/invitations"; 2],
         ),
-    ])
+    ];
+    if has_mail_server {
+        let texts = ["sent-emails-test", "setup-test-detail", "setup-test-action"];
+        steps.insert(2, step(has_sent_test_email(view, &realm.key)?, texts, ["/settings/sent-emails"; 2]));
+    }
+    Ok(steps)
 }
 
 /// Handles `POST /overview`: hides the checklist in this browser, or shows it again.

@@ -22,8 +22,13 @@ struct EmailTemplateListPage {
     layout: PageLayout,
     /// A sentence that states the language of emails.
     language: String,
+    columns: Vec<Vec<TemplateCategory>>,
+}
+
+struct TemplateCategory {
+    title: String,
     /// For each kind of email: its URL, its name, and whether the organisation has customised it.
-    columns: Vec<Vec<(String, String, bool)>>,
+    rows: Vec<(String, String, bool)>,
 }
 
 /// Renders the list of email templates.
@@ -33,15 +38,21 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let template = request.read(|view| {
         request.authorize_read(view, Permission::Administer)?;
         let templates = overrides::list(view, request.realm(), &request.caller)?;
-        let to_row = |kind: &EmailKind| {
-            let is_customised = templates.iter().any(|text| text.kind == *kind && text.is_custom);
-            (format!("/settings/mails/{}/{}", kind.name(), lang.tag()), email_kinds::label(lang, *kind), is_customised)
+        let to_row = |kind: EmailKind| {
+            let is_customised = templates.iter().any(|text| text.kind == kind && text.is_custom);
+            (format!("/settings/mails/{}/{}", kind.name(), lang.tag()), email_kinds::label(lang, kind), is_customised)
         };
-        let columns = EmailKind::ALL.chunks(EmailKind::ALL.len().div_ceil(2));
+        let to_category = |key: &str| TemplateCategory {
+            title: lang.text(key),
+            rows: email_kinds::list_in_category(key).map(to_row).collect(),
+        };
         Ok(EmailTemplateListPage {
             layout: request.layout(view, MenuSection::Settings)?,
             language: summary::describe_language(lang, &load_realm(view, &request)?.row),
-            columns: columns.map(|kinds| kinds.iter().map(to_row).collect()).collect(),
+            columns: email_kinds::CATEGORY_COLUMNS
+                .iter()
+                .map(|keys| keys.iter().copied().map(to_category).collect())
+                .collect(),
         })
     });
     Ok(page::render_console(StatusCode::OK, &template.await?))

@@ -39,6 +39,7 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
         Route::get("/settings/mails/{letter}/{language}", email_template::show),
         Route::post("/settings/mails/{letter}/{language}", email_template::submit),
         Route::get(sent_emails::PATH, sent_emails::show),
+        Route::post(sent_emails::PATH, sent_emails::send_test),
         Route::get("/voms", voms::show),
         Route::post("/voms", voms::submit),
         Route::get("/settings/{sheet}", edit::show),

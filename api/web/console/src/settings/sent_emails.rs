@@ -1,9 +1,10 @@
-//! `GET /settings/sent-emails`: the delivery of recent emails, to all recipients or to one user.
+//! `/settings/sent-emails`: the delivery of recent emails, to all recipients or to one user, and the test email.
 
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use woad_enrolment::email::EmailKind;
+use woad_enrolment::email::delivery_check::{TestEmailError, send_test_email};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::RecordKey as _;
@@ -12,6 +13,7 @@ use woad_identity::events::outbox::{self, MessageState, RecentEmail};
 use woad_identity::ids::MessageId;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
@@ -33,6 +35,7 @@ const PAGE_SIZE: usize = 50;
 struct SentEmailsPage {
     layout: PageLayout,
     can_read_settings: bool,
+    can_send_test: bool,
     has_mail_server: bool,
     inputs: [FormInput; 1],
     errors: FormErrors,
@@ -104,6 +107,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         Ok(SentEmailsPage {
             layout: request.layout(view, if can_read_settings { MenuSection::Settings } else { MenuSection::Users })?,
             can_read_settings,
+            can_send_test: request.has_permission(view, Permission::Administer)?,
             has_mail_server: request.page.services.has_mail_server,
             inputs: [input.into_picker(PickerKind::User)],
             errors,
@@ -115,4 +119,20 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let mut template = template.await?;
     picker::populate(&request, &mut template.inputs).await?;
     Ok(page::render_console(StatusCode::OK, &template))
+}
+
+/// `POST /settings/sent-emails`: sends a test email to the signed-in administrator.
+pub(super) async fn send_test(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let request = AuthenticatedRequest::for_form(services, call).await?;
+    if request.is_redisplay() {
+        return Ok(page::see_other(PATH));
+    }
+    let lang = request.lang();
+    let (realm, random) = (&request.page.call.realm, request.page.random()?);
+    let outcome = match request.transact(|tx| send_test_email(tx, realm, random, &request.caller)).await? {
+        Ok(address) => FlashMessage::success(lang.with("sent-emails-test-queued", "address", address)),
+        Err(TestEmailError::MissingAddress) => FlashMessage::failure(lang.text("sent-emails-test-no-address")),
+        Err(TestEmailError::Unavailable) => FlashMessage::failure(lang.text("sent-emails-test-unavailable")),
+    };
+    request.redirect_with_outcome(PATH, outcome).await
 }

@@ -59,3 +59,23 @@ async fn emails_are_paged_newest_first() {
     let second = browser.get(next.get("href").unwrap()).await;
     assert!(second.contains_text("guest0@") && second.text.matches(">guest").count() == 1, "{}", second.text);
 }
+
+#[tokio::test]
+async fn administrators_send_themselves_a_few_test_emails() {
+    let fixture = ConsoleFixture::with_services(|services| services.with_mail_server(true));
+    let holder = RoleHolder::User(BEN);
+    fixture.run_operation(|tx| admin_role::grant(tx, &vo(), Role::UserAdministrator, holder, None, &Caller::system()));
+    let ben = fixture.browser("ben");
+    let page = ben.get(PATH).await;
+    assert!(!page.contains_text("Send a test email"));
+    assert_eq!(ben.post(PATH, &[("csrf", &page.field_value("csrf"))]).await.status, 403);
+
+    let ada = fixture.browser("ada");
+    assert!(ada.get("/overview").await.contains_text("1 of 8 done"));
+    for _ in 0..6 {
+        assert_eq!(ada.open_and_submit(PATH, &[]).await.status, 303);
+    }
+    assert_eq!(ben.get(&format!("{PATH}?user=ada")).await.text.matches("<b>Test email</b>").count(), 5);
+    fixture.advance_time(DAY * 8);
+    assert!(fixture.browser("ada").get("/overview").await.contains_text("2 of 8 done"));
+}

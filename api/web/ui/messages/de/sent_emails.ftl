@@ -2,6 +2,10 @@
 sent-emails-title = Gesendete E-Mails
 sent-emails-summary = Der Zustellstatus der E-Mails der letzten sieben Tage.
 sent-emails-no-server = Es ist kein SMTP-Server eingerichtet, daher werden keine E-Mails versendet. Wenden Sie sich an Ihren Betrieb.
+sent-emails-test = Test-E-Mail senden
+sent-emails-test-queued = Eine Test-E-Mail an { $address } wird gesendet. Laden Sie die Seite neu, um die Zustellung zu verfolgen.
+sent-emails-test-no-address = Tragen Sie zuerst eine E-Mail-Adresse in Ihr Profil ein.
+sent-emails-test-unavailable = Es wurden zu viele E-Mails angefordert. Versuchen Sie es später erneut.
 sent-emails-user = Benutzer
 sent-emails-filter = E-Mails anzeigen
 sent-emails-unknown-user = Kein Benutzer heißt genau so. Wählen Sie einen Treffer.

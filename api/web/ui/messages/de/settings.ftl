@@ -205,6 +205,12 @@ settings-password-pattern-hint = Ein regulärer Ausdruck für das ganze Passwort
 settings-invalid-pattern = Geben Sie einen gültigen regulären Ausdruck mit höchstens 512 Bytes und ohne Lookaheads ein.
 
 # Email template names.
+settings-emails-security = Anmeldung und Sicherheit
+settings-emails-accounts = Konten
+settings-emails-registration = Registrierung und Einladungen
+settings-emails-groups = Gruppenmitgliedschaften
+settings-emails-operations = Anwendungen und Betrieb
+settings-template-test = Test-E-Mail
 settings-template-forgotten-password = Neues Passwort
 settings-template-external-sign-in = Das Konto hat hier kein Passwort
 settings-template-password-changed = Das Passwort wurde geändert

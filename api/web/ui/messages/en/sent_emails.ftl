@@ -2,6 +2,10 @@
 sent-emails-title = Sent emails
 sent-emails-summary = The delivery status of the emails of the last seven days.
 sent-emails-no-server = No SMTP server is configured, so emails are not sent. Ask your operator to configure one.
+sent-emails-test = Send a test email
+sent-emails-test-queued = A test email to { $address } was queued. Reload this page to follow its delivery.
+sent-emails-test-no-address = Add an email address to your profile first.
+sent-emails-test-unavailable = Too many emails were requested. Try again later.
 sent-emails-user = User
 sent-emails-filter = Show emails
 sent-emails-unknown-user = No user has exactly this name. Select one of the matches.

@@ -205,6 +205,12 @@ settings-password-pattern-hint = A regular expression for the whole password. Fo
 settings-invalid-pattern = Enter a valid regular expression of at most 512 bytes, without lookaheads.
 
 # Email template names.
+settings-emails-security = Sign-in and security
+settings-emails-accounts = Accounts
+settings-emails-registration = Registration and invitations
+settings-emails-groups = Group memberships
+settings-emails-operations = Applications and operations
+settings-template-test = Test email
 settings-template-forgotten-password = Password reset
 settings-template-external-sign-in = Password reset for an external account
 settings-template-password-changed = Password changed

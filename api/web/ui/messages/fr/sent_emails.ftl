@@ -2,6 +2,10 @@
 sent-emails-title = E-mails envoyés
 sent-emails-summary = L’état de remise des e-mails des sept derniers jours.
 sent-emails-no-server = Aucun serveur SMTP n’est configuré, les e-mails ne partent donc pas. Contactez votre exploitant.
+sent-emails-test = Envoyer un e-mail de test
+sent-emails-test-queued = Un e-mail de test va être envoyé à { $address }. Rechargez la page pour suivre son envoi.
+sent-emails-test-no-address = Ajoutez d’abord une adresse e-mail à votre profil.
+sent-emails-test-unavailable = Trop d’e-mails ont été demandés. Réessayez plus tard.
 sent-emails-user = Utilisateur
 sent-emails-filter = Afficher les e-mails
 sent-emails-unknown-user = Aucun utilisateur ne porte exactement ce nom. Choisissez un résultat.

@@ -205,6 +205,12 @@ settings-password-pattern-hint = Une expression régulière pour tout le mot de 
 settings-invalid-pattern = Saisissez une expression régulière valide de 512 octets au plus, sans lookahead.
 
 # Email template names.
+settings-emails-security = Connexion et sécurité
+settings-emails-accounts = Comptes
+settings-emails-registration = Inscription et invitations
+settings-emails-groups = Appartenance aux groupes
+settings-emails-operations = Applications et exploitation
+settings-template-test = E-mail de test
 settings-template-forgotten-password = Nouveau mot de passe
 settings-template-external-sign-in = Le compte n’a pas de mot de passe ici
 settings-template-password-changed = Le mot de passe a été modifié

@@ -2,6 +2,10 @@
 sent-emails-title = E-mail inviate
 sent-emails-summary = Lo stato di consegna delle e-mail degli ultimi sette giorni.
 sent-emails-no-server = Nessun server SMTP è configurato, quindi le e-mail non partono. Contatti il Suo gestore.
+sent-emails-test = Invia un’email di prova
+sent-emails-test-queued = Un’email di prova per { $address } è in coda. Ricarichi la pagina per seguirne la consegna.
+sent-emails-test-no-address = Aggiunga prima un indirizzo email al Suo profilo.
+sent-emails-test-unavailable = Sono state richieste troppe email. Riprovi più tardi.
 sent-emails-user = Utente
 sent-emails-filter = Mostra le e-mail
 sent-emails-unknown-user = Nessun utente ha esattamente questo nome. Scelga un risultato.

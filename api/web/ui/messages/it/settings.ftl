@@ -205,6 +205,12 @@ settings-password-pattern-hint = Un’espressione regolare per l’intera passwo
 settings-invalid-pattern = Inserisca un’espressione regolare valida di al massimo 512 byte, senza lookahead.
 
 # Email template names.
+settings-emails-security = Accesso e sicurezza
+settings-emails-accounts = Account
+settings-emails-registration = Registrazione e inviti
+settings-emails-groups = Appartenenza ai gruppi
+settings-emails-operations = Applicazioni e gestione
+settings-template-test = Email di prova
 settings-template-forgotten-password = Nuova password
 settings-template-external-sign-in = L’account non ha una password qui
 settings-template-password-changed = La password è stata cambiata
