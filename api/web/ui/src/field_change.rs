@@ -1,8 +1,11 @@
 //! Detects which fields of a form the user edited, and conflicts with concurrent edits.
 //!
 //! Next to each field, the form carries the field's original value as `was-NAME`. A submission therefore changes only
-//! the fields that were edited.
+//! the fields that were edited. For a long text, the form can carry its [`fingerprint`] instead.
 
+use aws_lc_rs::digest::{SHA256, digest};
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use woad_http::Form;
 use woad_identity::text::trim;
 
@@ -25,9 +28,10 @@ impl FieldChange {
         let submitted = field_value(field);
         let original = field_value(&format!("was-{field}"));
         let stored = normalize(stored);
-        if submitted == original || submitted == stored {
+        let is_original = |value: &str| original == value || original == fingerprint(value);
+        if is_original(&submitted) || submitted == stored {
             Self::Unchanged
-        } else if original == stored {
+        } else if is_original(&stored) {
             Self::Updated(submitted)
         } else {
             Self::Conflict(stored)
@@ -42,6 +46,12 @@ impl FieldChange {
             Self::Unchanged | Self::Conflict(_) => None,
         }
     }
+}
+
+/// Returns a short substitute for a field's original value.
+#[must_use]
+pub fn fingerprint(value: &str) -> String {
+    format!("sha256:{}", URL_SAFE_NO_PAD.encode(digest(&SHA256, normalize(value).as_bytes())))
 }
 
 /// Trims the text and normalizes line endings, which browsers submit as CRLF.

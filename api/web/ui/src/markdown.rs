@@ -11,16 +11,41 @@ use url::Url;
 
 use crate::html::escape_text;
 
-/// Renders a document. Its headings start at `h2`, because the page has the `h1`.
+/// The part of a page's 100 KiB that a document may take.
+const MAX_HTML_BYTES: usize = 80 * 1024;
+
+/// Renders a document. Its headings start at `h2`, because the page has the `h1`. If the markup would make the page too
+/// large, the whole document is shown as plain text.
 #[must_use]
 pub fn render(source: &str) -> Safe<String> {
+    let output = to_html(source);
+    Safe(if output.len() > MAX_HTML_BYTES { format!("<pre>{}</pre>", escape_text(source)) } else { output })
+}
+
+/// Renders as much of a document as fits on a page that also contains its source. If that is only the beginning, it is
+/// followed by `truncation_note`.
+#[must_use]
+pub fn render_preview(source: &str, truncation_note: &str) -> Safe<String> {
+    // Browsers submit each line break as two bytes.
+    let room = MAX_HTML_BYTES.saturating_sub(escape_text(source).len() + source.lines().count());
+    let mut output = to_html(source);
+    let mut length = source.chars().count();
+    while output.len() > room && length != 0 {
+        length /= 2;
+        let beginning: String = source.chars().take(length).chain(['…']).collect();
+        output = format!("{}<p class=\"muted\">{}</p>", to_html(&beginning), escape_text(truncation_note));
+    }
+    Safe(output)
+}
+
+fn to_html(source: &str) -> String {
     let mut sanitiser = Sanitiser::default();
     for (event, range) in TextMergeWithOffset::new(Parser::new(source).into_offset_iter()) {
         sanitiser.push(event, source.get(range).unwrap_or_default());
     }
     let mut output = String::new();
     html::push_html(&mut output, sanitiser.events.into_iter());
-    Safe(output)
+    output
 }
 
 #[derive(Default)]
@@ -126,6 +151,12 @@ mod tests {
         ] {
             assert_eq!(render_compactly(source), expected);
         }
+    }
+
+    #[test]
+    fn document_with_too_much_markup_is_plain_text() {
+        let source = "https://a.example\n".repeat(2_000);
+        assert_eq!(render(&source).0, format!("<pre>{source}</pre>"));
     }
 
     #[test]

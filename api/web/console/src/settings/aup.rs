@@ -19,6 +19,7 @@ use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::form_fields::{ACTION_FIELD, CONFIRMATION_FIELD};
 use woad_ui::html::plain;
+use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
@@ -30,8 +31,6 @@ use super::summary;
 const PATH: &str = "/settings/rules";
 /// The value of `ACTION_FIELD` that removes the AUP.
 const REMOVE: &str = "remove";
-/// A longer text is previewed only on request, because the form already contains it twice.
-const MAX_AUTOMATIC_PREVIEW_BYTES: usize = 16 * 1024;
 
 #[derive(Template)]
 #[template(path = "settings_aup.html")]
@@ -49,8 +48,8 @@ struct AupSettingsPage {
     preview: Option<Safe<String>>,
 }
 
-fn render_text(text: &str) -> Option<Safe<String>> {
-    (!text.is_empty()).then(|| markdown::render(text))
+fn render_preview(lang: Lang, text: &str) -> Option<Safe<String>> {
+    (!text.is_empty()).then(|| markdown::render_preview(text, &lang.text("settings-aup-truncated")))
 }
 
 async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
@@ -66,13 +65,12 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     };
     let inputs = build_inputs(lang, aup.as_ref(), request.form(), &errors);
     let text = inputs.iter().find(|input| input.id == TEXT).map_or("", |input| input.value.as_str());
-    let has_preview = text.len() <= MAX_AUTOMATIC_PREVIEW_BYTES || request.form().has(ACTION_FIELD);
     let template = AupSettingsPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         signed_in_user_id: request.user_id().to_string(),
         now: summary::describe_aup(lang, aup.as_ref()),
         due: aup.as_ref().map(describe_deadline),
-        preview: if has_preview { render_text(text) } else { None },
+        preview: render_preview(lang, text),
         inputs,
         layout: PageLayout { failed, ..layout },
         errors,
@@ -222,7 +220,7 @@ async fn confirm(
             "settings-aup-question"
         }),
         text: paragraphs.iter().filter(|text| !text.is_empty()).map(|text| plain(text)).collect(),
-        document: render_text(&after.document.text),
+        document: render_preview(lang, &after.document.text),
         submit: lang.text(if reason == SigningReason::ShorterValidity {
             "settings-aup-shorter-submit"
         } else {

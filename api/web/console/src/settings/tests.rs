@@ -314,3 +314,25 @@ async fn aup_is_previewed_as_markdown_without_being_saved() {
     assert!(page.contains_text("<p><h1>a</h1></p>") && page.text.contains("<h2>Scope</h2>"), "{}", page.text);
     assert!(fixture.memory_store.with_view(|view| aup::get(view, &vo())).unwrap().is_none());
 }
+
+#[tokio::test]
+async fn longest_aup_is_edited_on_pages_below_100_kib() {
+    let fixture = ConsoleFixture::new();
+    let (browser, path) = (fixture.browser("ada"), "/settings/rules");
+    let stored_text = || fixture.memory_store.with_view(|view| aup::get(view, &vo())).unwrap().unwrap().document.text;
+    let text = "- L'accès est **personnel**, et il le restera.\r\n".repeat(1024);
+    let stale = browser.get(path).await;
+    let prompt = browser.open_and_submit(path, &[("lines-text", &text)]).await;
+    follow_redirect(&browser, &browser.submit_form(path, &prompt, &[]).await).await;
+    assert_eq!(stored_text().len(), 48 * 1024 - 1);
+
+    let edited = text.replace("il le", "il la");
+    let preview = browser.open_and_submit(path, &[("lines-text", &edited), ("act", "preview")]).await;
+    let conflict = browser.submit_form(path, &stale, &[("lines-text", &edited)]).await;
+    assert!(conflict.contains_text("Another administrator has changed the text"));
+    for page in [&prompt, &browser.get(path).await, &preview, &conflict] {
+        assert!(page.text.len() < 100 * 1024 && page.contains_text("The preview ends here."), "{}", page.text.len());
+    }
+    browser.submit_form(path, &conflict, &[("lines-text", &edited), ("renewal", "stay")]).await;
+    assert!(stored_text().contains("il la"));
+}
