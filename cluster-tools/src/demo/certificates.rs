@@ -13,7 +13,7 @@ use time::{Duration, OffsetDateTime};
 use super::error::DemoError;
 
 /// The CA's common name, which is its entire distinguished name.
-const CA_NAME: &str = "Woad demo CA";
+pub(super) const CA_NAME: &str = "Woad demo CA";
 /// The two hashes of the CA's name under which clients look up its files. OpenSSL uses the first, the Java library the
 /// second.
 pub(super) const CA_NAME_HASHES: [&str; 2] = ["40424841", "a35518d6"];

@@ -18,7 +18,8 @@ use super::cpu_usage::{CpuSnapshot, CpuUsage};
 use super::env_file;
 use super::error::DemoError;
 use super::grid::GridFiles;
-use super::node::{DemoNode, NODE_ADDRESSES};
+use super::mail_server::MailServer;
+use super::node::{DemoNode, NODE_ADDRESSES, OPERATOR_TOKEN_FILE};
 use super::ports::{NodePorts, PortReservation};
 use super::processes::{NodeProcesses, read_log_tail};
 use super::reporter::Reporter;
@@ -44,6 +45,7 @@ pub(super) struct DemoCluster {
     /// The CA that signs the demo's certificates.
     pub(super) ca: DemoCa,
     pub(super) grid: GridFiles,
+    pub(super) mail_server: MailServer,
     reporter: Reporter,
     keep_dir: bool,
     /// The processes' CPU usage at the start of the current step.
@@ -85,12 +87,13 @@ impl DemoCluster {
         let ca = DemoCa::new()?;
         write(CA_FILE, &ca.pem)?;
         let operator_token = format!("{}{}", Uuid::new_v4().simple(), Uuid::new_v4().simple());
-        let token_file = write("operator-token", &operator_token)?;
+        write(OPERATOR_TOKEN_FILE, &operator_token)?;
         let (ports, reservation) = NodePorts::reserve()?;
         let grid = GridFiles::prepare(dir.path(), ports.voms, &ca)?;
+        let mail_server = MailServer::start(dir.path().join("emails"))?;
         let mut nodes = Vec::new();
         for (number, address) in (1..).zip(NODE_ADDRESSES) {
-            let node = DemoNode::prepare(number, address, dir.path(), ports, &ca, &grid, &token_file)?;
+            let node = DemoNode::prepare(number, address, dir.path(), ports, &ca, &grid, mail_server.address)?;
             nodes.push(Arc::new(node));
         }
         let reporter = reporter.clone();
@@ -103,6 +106,7 @@ impl DemoCluster {
             env_file,
             ca,
             grid,
+            mail_server,
             reporter,
             keep_dir: keep,
             step_start_cpu: CpuSnapshot::default(),

@@ -12,6 +12,7 @@ mod grid_client;
 mod html;
 mod interactive;
 mod load;
+mod mail_server;
 mod node;
 mod oauth;
 mod ports;

@@ -1,6 +1,6 @@
 //! The files, addresses and clients of one of the three demo nodes.
 
-use std::net::{Ipv4Addr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
@@ -23,6 +23,8 @@ use crate::private_file;
 /// The IP addresses of the three nodes.
 pub(super) const NODE_ADDRESSES: [Ipv4Addr; 3] =
     [Ipv4Addr::LOCALHOST, Ipv4Addr::new(127, 0, 0, 2), Ipv4Addr::new(127, 0, 0, 3)];
+/// The file with the operator token, in the demo's directory.
+pub(super) const OPERATOR_TOKEN_FILE: &str = "operator-token";
 /// Timeout of one HTTPS request. It is longer than the node's own write deadline, so that the node itself reports an
 /// unknown outcome.
 pub(super) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(8);
@@ -54,6 +56,15 @@ struct NodeConfigFile<'a> {
     operations: OperationsSection<'a>,
     cluster: ClusterSection,
     outgoing: OutgoingSection,
+    mail: MailSection,
+}
+
+#[derive(Serialize)]
+struct MailSection {
+    host: IpAddr,
+    port: u16,
+    security: &'static str,
+    from: &'static str,
 }
 
 #[derive(Serialize)]
@@ -111,7 +122,7 @@ impl DemoNode {
         ports: NodePorts,
         ca: &DemoCa,
         grid: &GridFiles,
-        token_file: &Path,
+        mail_server: SocketAddr,
     ) -> Result<Self, DemoError> {
         let dir = parent.join(format!("node{number}"));
         let file_error = |path: &Path| {
@@ -128,6 +139,7 @@ impl DemoNode {
         let https = SocketAddr::from((address, ports.https));
         let operations = SocketAddr::from((address, ports.operations));
         let socket = dir.join("woad.sock");
+        let token_file = &parent.join(OPERATOR_TOKEN_FILE);
         let file = NodeConfigFile {
             node: NodeSection { data_dir: data_dir_in(&dir) },
             https: HttpsSection { listen: [https], certificate, key },
@@ -137,6 +149,12 @@ impl DemoNode {
             peer: PeerSection { listen: SocketAddr::from((address, ports.peer)) },
             operations: OperationsSection { socket: socket.clone(), listen: operations, token_file },
             outgoing: OutgoingSection { allow: [webhook_receiver::ADDRESS], authorities: parent.join(CA_FILE) },
+            mail: MailSection {
+                host: mail_server.ip(),
+                port: mail_server.port(),
+                security: "none",
+                from: "iam@example.org",
+            },
             // The first node creates the cluster; the others join it.
             cluster: ClusterSection { join_token_file: (number > 1).then(|| dir.join("join-token")) },
         };

@@ -6,10 +6,13 @@ use serde_json::{Map, Value, json};
 use unicode_normalization::UnicodeNormalization as _;
 use uuid::Uuid;
 
+use super::certificates::CA_NAME;
 use crate::import::records::{RecordKind, RecordLine};
 
-/// The number of users, including the three who can sign in.
+/// The total number of users.
 pub(super) const USER_COUNT: usize = 1_000;
+/// One in this many generated users has a password, because hashing a thousand would be slow.
+const PASSWORD_INTERVAL: usize = 49;
 const TOP_LEVEL_GROUPS: [&str; 5] = ["atlas", "belle", "cms", "dune", "lhcb"];
 /// The names and descriptions of each top-level group's subgroups.
 const SUBGROUPS: [(&str, &str); 9] = [
@@ -102,6 +105,8 @@ pub(super) struct DemoUsers {
     pub(super) alice: DemoUser,
     /// Is suspended during the demo.
     pub(super) bob: DemoUser,
+    /// Further users with a password, who sign in during the last step.
+    pub(super) members: Vec<DemoUser>,
     /// The import records, in file order.
     pub(super) records: Vec<RecordLine>,
 }
@@ -123,8 +128,7 @@ fn unique_user_name(given: &str, family: &str, counts: &mut BTreeMap<String, usi
 }
 
 impl DemoUsers {
-    /// Generates the users and groups. Only the three users who sign in have passwords, because hashing a thousand
-    /// would be slow.
+    /// Generates the users and groups. Most users have only a grid certificate.
     pub(super) fn new() -> Self {
         let [alice, bob, administrator] = ["alice", "bob", "admin"].map(DemoUser::new);
         let mut records = Vec::new();
@@ -145,6 +149,7 @@ impl DemoUsers {
                 leaves.push(name);
             }
         }
+        let mut members = Vec::new();
         let mut name_counts = BTreeMap::new();
         let given_names = GIVEN_NAMES.iter().cycle();
         let family = FAMILY_NAMES.iter().cycle();
@@ -169,6 +174,14 @@ impl DemoUsers {
             }));
             if let Some(demo_user) = login_user {
                 user.insert("password".to_owned(), demo_user.password.as_str().into());
+            } else if number.is_multiple_of(PASSWORD_INTERVAL) {
+                let member = DemoUser::new(&name);
+                user.insert("password".to_owned(), member.password.as_str().into());
+                members.push(member);
+            } else {
+                let certificate =
+                    json!({ "subject": format!("CN={name},O={institution}"), "issuer": format!("CN={CA_NAME}") });
+                user.insert("certificates".to_owned(), json!([certificate]));
             }
             if name == administrator.name {
                 user.insert("administrator".to_owned(), true.into());
@@ -177,7 +190,7 @@ impl DemoUsers {
             records.push((RecordKind::Membership, into_object(json!({ "user": name, "group": group }))));
         }
         let lines = (1..).zip(records).map(|(number, (kind, record))| RecordLine::new(number, kind, record)).collect();
-        Self { administrator, alice, bob, records: lines }
+        Self { administrator, alice, bob, members, records: lines }
     }
 }
 
@@ -188,7 +201,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn users_have_unique_names_and_three_can_sign_in() {
+    fn users_have_unique_names_and_few_have_passwords() {
         let users = DemoUsers::new();
         let records_with_kind = |kind| users.records.iter().filter(move |line| line.kind == kind);
         let names: BTreeSet<String> =
@@ -197,7 +210,7 @@ mod tests {
         assert_eq!(records_with_kind(RecordKind::Membership).count(), USER_COUNT);
         assert_eq!(
             records_with_kind(RecordKind::User).filter(|line| line.record().contains_key("password")).count(),
-            3
+            23
         );
         assert_ne!(users.alice.password, users.bob.password);
     }

@@ -106,6 +106,8 @@ fn demo_suggests_commands_supports_the_guides_and_cleans_up() -> Result<()> {
     ensure!(console.starts_with("https://localhost:"), "passkeys do not work at {console}");
     ensure!(banner.contains("Three requests await approval."), "the realm has no sample data:\n{banner}");
     let env_file = find_line_after(&banner, ". ")?;
+    run_shell(&format!(". {env_file}\ngrep -q 'src=\"data:image/png' \"$WOAD_DIR\"/emails/*-cleo@example.org.html"))?;
+    ensure!(banner.contains("20 members signed in"), "the realm has no activity:\n{banner}");
     let secret = run_shell(&format!(
         ". {env_file}\nwoadctl realm show \"$WOAD_REALM\" >/dev/null\necho \"$WOAD_CLIENT_SECRET\""
     ))?;

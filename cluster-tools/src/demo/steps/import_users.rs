@@ -33,6 +33,8 @@ pub(in crate::demo) struct SeededRealm {
     pub(in crate::demo) administrator: DemoUser,
     pub(in crate::demo) alice: DemoUser,
     pub(in crate::demo) bob: DemoUser,
+    /// Further users with a password, who sign in during the last step.
+    pub(in crate::demo) members: Vec<DemoUser>,
 }
 
 pub(super) async fn run(
@@ -42,7 +44,7 @@ pub(super) async fn run(
     reporter: &Reporter,
 ) -> Result<SeededRealm, DemoError> {
     let roles = cluster.fetch_roles().await?;
-    let DemoUsers { administrator, alice, bob, records } = users;
+    let DemoUsers { administrator, alice, bob, members, records } = users;
     let started = Instant::now();
     import_records(&roles.second_follower, credentials, records, reporter).await?;
     verify_export(&roles.first_follower, credentials, reporter).await?;
@@ -84,7 +86,14 @@ pub(super) async fn run(
         &format!("{} users, using that token", user_count.value),
         user_count.elapsed,
     );
-    Ok(SeededRealm { public_client_id: public_client, admin_token: token.value.token, administrator, alice, bob })
+    Ok(SeededRealm {
+        public_client_id: public_client,
+        admin_token: token.value.token,
+        administrator,
+        alice,
+        bob,
+        members,
+    })
 }
 
 async fn import_records(

@@ -1,13 +1,11 @@
 //! Demo step: a user submits a registration request on one node, confirms it by email on another, and is approved on
 //! the third.
 
-use std::fmt;
 use std::time::Instant;
 
 use reqwest::{RequestBuilder, StatusCode};
 use serde_json::{Value, json};
 use woad_admin_api::JsonObject;
-use woad_admin_api::outbox;
 use woad_admin_api::realm::{self, UpdateRealmRequest};
 
 use super::{DemoCredentials, SeededRealm};
@@ -17,7 +15,6 @@ use crate::demo::error::DemoError;
 use crate::demo::node::DemoNode;
 use crate::demo::oauth::no_response_error;
 use crate::demo::reporter::Reporter;
-use crate::table::array_field;
 
 const CREATE_REQUEST: &str = "POST /registration/create";
 const CONFIRM_REQUEST: &str = "POST /registration/verify";
@@ -42,7 +39,7 @@ pub(super) async fn run(
         "username": "cleo", "givenname": "Cleo", "familyname": "Park", "email": APPLICANT_EMAIL,
         "notes": "I join the shift crew.",
     });
-    let (id, confirmation) = submit_and_confirm(form_node, confirm_node, &cleo, reporter).await?;
+    let id = submit_and_confirm(cluster, form_node, confirm_node, &cleo, reporter).await?;
     let request = approve_node
         .client
         .post(format!("{}/registration/approve/{id}", approve_node.url))
@@ -52,33 +49,29 @@ pub(super) async fn run(
         "Cleo registered on node {}, confirmed her email address on node {}, and was approved on node {}.",
         form_node.number, confirm_node.number, approve_node.number
     ));
-    let welcome = fetch_latest_email(approve_node, APPLICANT_EMAIL, reporter).await?;
-    reporter.print_result(&format!(
-        "The demo has no mail server: woadctl email list and email show display her emails, {confirmation} and {welcome}."
-    ));
+    reporter.print_result(&format!("The demo saves all emails in {}", cluster.mail_server.dir.display()));
     Ok(())
 }
 
-/// Submits a registration request and confirms its email address. Returns the request's ID and the confirmation email.
+/// Submits a registration request and confirms its email address. Returns the request's ID.
 pub(super) async fn submit_and_confirm(
+    cluster: &DemoCluster,
     form_node: &DemoNode,
     confirm_node: &DemoNode,
     applicant: &Value,
     reporter: &Reporter,
-) -> Result<(String, QueuedEmail), DemoError> {
+) -> Result<String, DemoError> {
     let request = form_node.client.post(format!("{}/registration/create", form_node.url)).json(applicant);
     let registration = send_and_check(form_node, CREATE_REQUEST, request, StatusCode::OK, "NEW", reporter).await?;
     let id = registration.get("uuid").and_then(Value::as_str).unwrap_or_default().to_owned();
 
     let address = applicant.get("email").and_then(Value::as_str).unwrap_or_default();
-    let confirmation = fetch_latest_email(confirm_node, address, reporter).await?;
-    let secret = confirmation.text.lines().find_map(|line| Some(line.split_once("/register/confirm/")?.1));
-    let secret = secret.ok_or_else(|| DemoError::CheckFailed("the email has no confirmation link".to_owned()))?;
+    let secret = cluster.mail_server.wait_for_link(address, "/register/confirm/").await?;
     let request =
         confirm_node.client.post(format!("{}/registration/verify", confirm_node.url)).form(&[("token", secret)]);
     send_and_check(confirm_node, CONFIRM_REQUEST, request, StatusCode::SEE_OTHER, "", reporter).await?;
 
-    Ok((id, confirmation))
+    Ok(id)
 }
 
 /// Sends a request, and checks the response's HTTP status and registration status.
@@ -106,31 +99,4 @@ async fn send_and_check(
     }
     reporter.print_request(node, request_label, &format!("{} {actual_state}", status.as_u16()), started.elapsed());
     Ok(json)
-}
-
-/// The subject and text of an email in the outbox.
-pub(super) struct QueuedEmail {
-    subject: String,
-    text: String,
-}
-
-impl fmt::Display for QueuedEmail {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "\"{}\"", self.subject)
-    }
-}
-
-/// Fetches the latest email to an address from the outbox, where it stays because the demo has no mail server.
-async fn fetch_latest_email(node: &DemoNode, address: &str, reporter: &Reporter) -> Result<QueuedEmail, DemoError> {
-    let started = Instant::now();
-    let messages = node.call_admin(ApiCall::new(&outbox::LIST, &[]).query("kind", "mail")).await?;
-    let latest =
-        array_field(&messages, "messages").iter().find(|email| email.get("to").is_some_and(|to| to == address));
-    let id = latest.and_then(|email| email.get("id")?.as_str());
-    let id = id.ok_or_else(|| DemoError::CheckFailed(format!("there is no email to {address}")))?;
-    let email = node.call_admin(ApiCall::new(&outbox::SHOW, &[id])).await?;
-    let text_at = |name: &str| email.pointer(name).and_then(Value::as_str).unwrap_or_default().to_owned();
-    let email = QueuedEmail { subject: text_at("/mail/subject"), text: text_at("/mail/text") };
-    reporter.print_request(node, "GET /v1/cluster/messages", &email.to_string(), started.elapsed());
-    Ok(email)
 }

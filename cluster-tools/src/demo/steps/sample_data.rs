@@ -14,7 +14,8 @@ use crate::demo::cluster::DemoCluster;
 use crate::demo::error::DemoError;
 use crate::demo::node::DemoNode;
 use crate::demo::reporter::Reporter;
-use crate::demo::{user_flows, webhook_receiver};
+use crate::demo::users::DemoUser;
+use crate::demo::{oauth, user_flows, webhook_receiver};
 
 const COMMANDS: &str = include_str!("sample_data.txt");
 const CEDAR_SCHEMA: &str = "entity Entry;\n\naction read, write appliesTo { principal: User, resource: Entry };\n";
@@ -24,6 +25,8 @@ permit (principal in Role::"reader", action == Action::"read", resource);
 @id("editors write")
 permit (principal in Role::"editor", action == Action::"write", resource);
 "#;
+/// The number of tokens that the transfer service requests.
+const SERVICE_TOKENS: usize = 100;
 /// The user name, given name, family name and notes of each pending registration request.
 const APPLICANTS: [[&str; 4]; 2] = [
     ["rbianchi", "Renata", "Bianchi", "I start my doctorate in the calibration group next month."],
@@ -36,11 +39,15 @@ pub(super) async fn run(
     seeded: &SeededRealm,
     reporter: &Reporter,
 ) -> Result<(), DemoError> {
-    let node = cluster.fetch_roles().await?.leader;
+    // The console is opened on the first node, which learns other nodes' usage counts only after some minutes.
+    let Some(node) = cluster.nodes.first().cloned() else { return Ok(()) };
     std::fs::write(cluster.path().join("logbook.cedarschema"), CEDAR_SCHEMA)?;
     std::fs::write(cluster.path().join("logbook.cedar"), CEDAR_POLICIES)?;
     let webhook_url = webhook_receiver::start(&cluster.ca).await?;
     let commands = COMMANDS.replace("\\\n    ", "").replace("WEBHOOK_URL", &webhook_url);
+    let backups = cluster.path().join("scheduled-backups");
+    std::fs::create_dir(&backups)?;
+    let commands = commands.replace("BACKUP_DIR", &shlex::try_quote(&backups.to_string_lossy()).unwrap_or_default());
     for line in commands.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
         reporter.print_detail(&format!("woadctl {line}"));
         run_command(cluster, &node, &credentials.realm, line).await?;
@@ -49,12 +56,32 @@ pub(super) async fn run(
         let email = format!("{user_name}@example.org");
         let applicant =
             json!({ "username": user_name, "givenname": given, "familyname": family, "email": email, "notes": notes });
-        submit_and_confirm(&node, &node, &applicant, reporter).await?;
+        submit_and_confirm(cluster, &node, &node, &applicant, reporter).await?;
     }
     request_membership(&node, seeded).await?;
     reporter.print_result(
         "Five applications, their roles, policies and a webhook were added. Three requests await approval.",
     );
+    generate_usage(&node, credentials, seeded).await?;
+    reporter.print_result(&format!("{} members signed in, and daily backups are scheduled.", seeded.members.len()));
+    Ok(())
+}
+
+/// Signs the members in, one of them after mistyping the password, and has the transfer service request tokens.
+async fn generate_usage(node: &DemoNode, credentials: &DemoCredentials, seeded: &SeededRealm) -> Result<(), DemoError> {
+    if let Some(member) = seeded.members.first() {
+        let mistyped = DemoUser { name: member.name.clone(), password: "mistyped".to_owned() };
+        if user_flows::open_account_page(node, &mistyped).await.is_ok() {
+            return Err(DemoError::CheckFailed("a wrong password was accepted".to_owned()));
+        }
+    }
+    for member in seeded.members.iter().chain([&seeded.alice]) {
+        let (code, verifier, _) = user_flows::sign_in(node, &seeded.public_client_id, member).await?.value;
+        user_flows::exchange_code(node, &seeded.public_client_id, &code, &verifier).await?;
+    }
+    for _ in 0..SERVICE_TOKENS {
+        oauth::request_token(node, credentials).await?;
+    }
     Ok(())
 }
 
@@ -70,10 +97,8 @@ async fn run_command(cluster: &DemoCluster, node: &DemoNode, realm: &str, line: 
     Err(DemoError::CheckFailed(format!("woadctl {line}: {}", String::from_utf8_lossy(&output.stderr).trim())))
 }
 
-/// Signs Alice in to a client, and has her request a group membership.
+/// Has Alice request a group membership.
 async fn request_membership(node: &DemoNode, seeded: &SeededRealm) -> Result<(), DemoError> {
-    let (code, verifier, _) = user_flows::sign_in(node, &seeded.public_client_id, &seeded.alice).await?.value;
-    user_flows::exchange_code(node, &seeded.public_client_id, &code, &verifier).await?;
     let page = format!("{}/account/groups", node.url);
     let url = Url::parse_with_params(&page, [("group", "atlas/production")])
         .map_err(|_| DemoError::CheckFailed(format!("{page} is not a valid URL")))?;
