@@ -44,8 +44,7 @@ export async function registerAndApprove() {
 export async function joinGroupAndApproveOnPhone() {
   const eva = await signIn('eva');
   await eva.follow('Join a group');
-  await eva.follow(/^Request to join.*detector/);
-  await eva.type({ Why: 'For my thesis.' });
+  await eva.type({ 'Group name': 'detect', Why: 'For my thesis.' });
   await eva.look('group-request');
   await eva.push('Send request');
   eva.report('Ask to join a group');

@@ -4,12 +4,15 @@ use std::time::Duration;
 
 use raft_store_core::DAY_SECS;
 use woad_identity::Caller;
+use woad_identity::authentication::factor;
 use woad_identity::authentication::password_reset_link::LinkKind;
-use woad_identity::authentication::session::Amr;
+use woad_identity::authentication::session::{self, Amr};
 use woad_identity::authentication::trusted_device::MAX_TRUSTED_DEVICES;
 use woad_identity::clients::client::ClientPatch;
+use woad_identity::opaque_token::TokenHash;
 use woad_identity::realms::realm::SettingsPatch;
 use woad_identity::users::admin_role::{self, Role, RoleHolder};
+use woad_identity::users::user::{self, Authority};
 use woad_test_authenticator::AuthenticatorApp;
 
 use crate::certificate_test::fixture_with_certificate;
@@ -206,4 +209,17 @@ async fn new_credentials_need_the_factor_in_a_trusted_browser() {
     let confirmed = browser.open_and_submit(VERIFY_PATH, &[("code", &next_code(&fixture, &app))]).await;
     assert_eq!(confirmed.location(), "/account/ssh-keys");
     assert!(!leads_to_factor(&browser, "/account/ssh-keys").await);
+}
+
+#[tokio::test]
+async fn administrator_in_a_trusted_browser_cannot_reset_their_own_factors() {
+    let fixture = Fixture::new();
+    fixture.run_operation(|tx| user::grant_authority(tx, &vo(), ALICE, Authority::Administrator, &Caller::system()));
+    let (browser, _) = trusted_browser(&fixture).await;
+    assert!(!is_asked_for_factor(&browser, "alice").await);
+    let hash = TokenHash::from_presented(&browser.jar.borrow()["__Host-woad"]).unwrap();
+    let live = fixture.memory_store.with_view(|view| session::validate(view, &vo(), &hash)).unwrap().unwrap();
+    let caller = Caller::session(&live, None, "test");
+    let denied = fixture.memory_store.run(|tx| factor::reset(tx, &vo(), ALICE, &caller));
+    assert!(format!("{denied:?}").contains("StepUpRequired"), "{denied:?}");
 }

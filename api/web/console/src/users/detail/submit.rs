@@ -11,7 +11,7 @@ use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
 use woad_ui::menu::MenuSection;
-use woad_ui::page;
+use woad_ui::{login_redirect, page};
 
 use super::action::UserAction;
 use super::outcome::UserActionOutcome;
@@ -57,6 +57,9 @@ pub(in crate::users) async fn submit(
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let user = load_user(&request, &path).await?;
     let action = UserAction::from_form(request.form()).ok_or_else(|| request.page.fail(PageErrorKind::BadRequest))?;
+    if user.id() == request.user_id() {
+        login_redirect::ask_for_skipped_factor(&request.page, &request.session).await?;
+    }
     let mut prompt = confirm::build(&request, &user, action).await?;
     if let Some(prompt) =
         prompt.take_if(|prompt| request.is_redisplay() || !request.has_confirmed(&prompt.confirmation_value))
