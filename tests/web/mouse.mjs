@@ -67,7 +67,7 @@ export async function visit(url, options = {}) {
     },
     /** Prints the number of clicks since sign-in or the last report. */
     report(task) {
-      console.log(`${String(clicks).padStart(2)} clicks: ${task}`);
+      console.log(`${task}: ${clicks} ${clicks === 1 ? 'click' : 'clicks'}`);
       user.resetClicks();
     },
     resetClicks() {

@@ -88,6 +88,11 @@ export async function requireFactorOfGroup() {
   await admin.push('Save');
   admin.report('Require a second factor of a group');
 
+  // With notifications on, the first factor needs a link from an email.
+  await admin.follow('Notifications and language');
+  await admin.field('Default email language').selectOption({ label: 'English' });
+  await admin.push('Save');
+
   const eva = await signIn('eva');
   await eva.says('needs a second factor');
   await eva.look('second-factor-email');

@@ -64,7 +64,7 @@ export async function addWebhook() {
 
 export async function readAuditLog() {
   const admin = await administer('Audit log');
-  ensure(/suspended.*Olaf|Olaf.*suspended/.test(await admin.text()), 'the suspension is not listed');
+  ensure(/Olaf Holmström\s+(olaf\s+)?was suspended/.test(await admin.text()), 'the suspension is not listed');
   admin.report('Read the audit log');
 }
 
