@@ -48,14 +48,10 @@ pub(crate) fn to_client_object(
 
 /// Describes a metadata document whose grace period is over. That is no error, because the client may just be idle.
 pub(crate) fn describe_stale_document(client: &Client, now: Timestamp) -> Option<String> {
-    let status = client
-        .document
-        .as_ref()
-        .filter(|status| !status.is_rejected && status.fetched_ms + document::GRACE_MS <= now.0)?;
-    let fetched = match format_timestamp(status.fetched_ms) {
-        Value::String(time) => format!("last fetched at {time}"),
-        _ => "not fetched since the restore".to_owned(),
-    };
+    let status = client.document.as_ref().filter(|status| !status.is_rejected && status.is_stale(now))?;
+    // A restore clears the time of the last fetch.
+    let fetched = format_timestamp(status.fetched_ms).as_str().map(|time| format!("last fetched at {time}"));
+    let fetched = fetched.as_deref().unwrap_or("not fetched since the restore");
     Some(format!("{fetched}: the next request works only if the document's server is available"))
 }
 

@@ -30,7 +30,15 @@ pub const MAX_CLIENTS_PER_USER: usize = 25;
 const MIN_LIFETIME_SECONDS: u64 = 60;
 const MAX_LIFETIME_SECONDS: u64 = 3600;
 /// The time after the last successful fetch for which a stored client works while its server is unavailable.
-pub const GRACE_MS: u64 = DAY_MS;
+const GRACE_MS: u64 = DAY_MS;
+
+impl DocumentStatus {
+    /// Returns whether the grace period is over, so that the client works only if its document can be fetched.
+    #[must_use]
+    pub const fn is_stale(&self, now: Timestamp) -> bool {
+        self.fetched_ms + GRACE_MS <= now.0
+    }
+}
 
 /// A well-formed document that was fetched from its client ID.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -106,7 +114,7 @@ pub fn find_fetch_need(
     };
     let Some(status) = row.document.as_ref().filter(|_| row.active) else { return Ok(Ok(None)) };
     let now = read.now().0;
-    let need = FetchNeed::Refresh { is_within_grace: !status.is_rejected && now < status.fetched_ms + GRACE_MS };
+    let need = FetchNeed::Refresh { is_within_grace: !status.is_rejected && !status.is_stale(read.now()) };
     Ok(source.map(|_| (status.refresh_at_ms <= now).then_some(need)))
 }
 

@@ -21,8 +21,8 @@ mod tests;
 pub use current_scopes::{has_outdated_scopes, recompute_scopes, update_scopes};
 pub use error::DocumentError;
 pub use lifecycle::{
-    FetchNeed, FetchedDocument, GRACE_MS, MAX_CLIENTS, MAX_CLIENTS_PER_USER, build_draft, find_fetch_need,
-    record_rejection, refresh,
+    FetchNeed, FetchedDocument, MAX_CLIENTS, MAX_CLIENTS_PER_USER, build_draft, find_fetch_need, record_rejection,
+    refresh,
 };
 pub use parse::MAX_DOCUMENT_BYTES;
 pub use sources::{find_source, is_candidate, parse_client_id};
