@@ -1,4 +1,4 @@
-"""JupyterHub with sign-in at a provider, configured as its guide describes for a generic provider."""
+"""The base configuration of a JupyterHub. The test appends the sign-in settings that the console generates."""
 
 import json
 import os
@@ -29,16 +29,6 @@ c = get_config()  # type: ignore[name-defined]  # noqa: F821
 c.JupyterHub.bind_url = asked["unused"]
 c.JupyterHub.hub_bind_url = asked["hub"]
 c.JupyterHub.proxy_class = NoProxy
-c.JupyterHub.authenticator_class = "generic-oauth"
-c.GenericOAuthenticator.client_id = asked["client_id"]
-c.GenericOAuthenticator.client_secret = asked["client_secret"]
-c.GenericOAuthenticator.oauth_callback_url = asked["redirect_uri"]
-c.GenericOAuthenticator.authorize_url = f"{asked['issuer']}/authorize"
-c.GenericOAuthenticator.token_url = f"{asked['issuer']}/token"
-c.GenericOAuthenticator.userdata_url = f"{asked['issuer']}/userinfo"
-c.GenericOAuthenticator.scope = ["openid", "profile"]
-c.GenericOAuthenticator.username_claim = "preferred_username"
-c.GenericOAuthenticator.allow_all = True
 c.GenericOAuthenticator.extra_authorize_params = {"acr_values": "https://refeds.org/profile/mfa"}
 c.GenericOAuthenticator.enable_auth_state = True
 c.GenericOAuthenticator.auth_refresh_age = 1

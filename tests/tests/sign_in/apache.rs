@@ -12,6 +12,7 @@ use tokio::process::{Child, Command};
 use woad_tests::{Client, ExternalProgram, TestCa, eventually, find_python, free_address, skip_test};
 
 use crate::fixture::Fixture;
+use crate::pasted_settings::copy_settings;
 
 /// The directory of Apache's modules on Debian.
 const MODULES_DIR: &str = "/usr/lib/apache2/modules";
@@ -50,7 +51,7 @@ impl Apache {
         format!("{}/protected/redirect_uri", self.origin())
     }
 
-    fn render_config(&self, fixture: &Fixture, client: &Client) -> String {
+    fn render_config(&self, fixture: &Fixture, settings: &str) -> String {
         let dir = fixture.dir.path().display();
         let modules: Vec<String> = LOADED_MODULES
             .iter()
@@ -63,18 +64,11 @@ impl Apache {
              DocumentRoot {dir}/pages\nTypesConfig /dev/null\nAddType text/html .shtml\n\
              SSLEngine on\nSSLSessionCache none\n\
              SSLCertificateFile {dir}/server.pem\nSSLCertificateKeyFile {dir}/server.key\n\
-             OIDCProviderMetadataURL {}/.well-known/openid-configuration\n\
-             OIDCClientID {}\nOIDCClientSecret {}\nOIDCRedirectURI {}\nOIDCCryptoPassphrase of-this-test\n\
-             OIDCPKCEMethod S256\nOIDCScope \"openid email profile\"\nOIDCRemoteUserClaim sub\n\
              OIDCCABundlePath {}\n\
              <Directory {dir}/pages>\nOptions +Includes\nAddOutputFilter INCLUDES .shtml\nRequire all granted\n</Directory>\n\
-             <Location /protected>\nAuthType openid-connect\nRequire valid-user\n</Location>\n",
+             {settings}\n",
             self.address,
             self.log.display(),
-            fixture.realm.issuer,
-            client.id,
-            client.secret,
-            self.redirect_uri(),
             fixture.ca_file().display(),
         )
     }
@@ -88,7 +82,8 @@ impl Apache {
         fs::create_dir_all(&pages)?;
         let page = "user=<!--#echo var=\"REMOTE_USER\" --> email=<!--#echo var=\"OIDC_CLAIM_email\" -->";
         fs::write(pages.join("page.shtml"), page)?;
-        fs::write(dir.join("apache.conf"), self.render_config(fixture, client))?;
+        let settings = copy_settings(fixture, client, "Apache").await?;
+        fs::write(dir.join("apache.conf"), self.render_config(fixture, &settings))?;
         let output = File::options().create(true).append(true).open(&self.log)?;
         let mut command = Command::new(PROGRAM);
         command.arg("-X").arg("-f").arg(dir.join("apache.conf"));

@@ -9,6 +9,7 @@ use tokio::process::Command;
 use woad_tests::{ExternalProgram, eventually, find_python, free_address, skip_test};
 
 use crate::fixture::Fixture;
+use crate::pasted_settings::copy_settings;
 
 /// Startup takes five seconds, or many more on a busy machine. A visit takes two or three.
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -26,9 +27,6 @@ async fn jupyterhub_admits_a_user_with_mfa_until_they_sign_out_everywhere() -> R
     let input = json!({
         "authority": fixture.ca_file(),
         "issuer": fixture.realm.issuer,
-        "client_id": client.id,
-        "client_secret": client.secret,
-        "redirect_uri": redirect_uri,
         "hub": hub,
         "unused": format!("http://{unused}"),
         "user": fixture.user.user_name,
@@ -37,7 +35,12 @@ async fn jupyterhub_admits_a_user_with_mfa_until_they_sign_out_everywhere() -> R
 
     let log = fixture.dir.path().join("jupyterhub.log");
     let output = File::create(&log)?;
-    let config = concat!(env!("CARGO_MANIFEST_DIR"), "/python/jupyterhub_config.py");
+    let config = "jupyterhub_config.py";
+    let settings = copy_settings(&fixture, &client, "JupyterHub").await?;
+    fs::write(
+        fixture.dir.path().join(config),
+        [include_str!("../../python/jupyterhub_config.py"), &settings].concat(),
+    )?;
     let mut command = Command::new(&python);
     command.args(["-m", "jupyterhub", "--config", config]).current_dir(fixture.dir.path());
     command.env("WOAD_ASKED", input.to_string()).env("SSL_CERT_FILE", fixture.ca_file());

@@ -17,6 +17,7 @@ mod links;
 mod mfa;
 mod mfa_existing_users;
 mod oidc_agent;
+mod pasted_settings;
 mod saml_modules;
 mod saml_requests;
 mod sample_objects;
