@@ -85,9 +85,9 @@ export async function assignApplicationRole() {
   await author.push('Create role');
   author.report('Create a role in an application');
 
-  const admin = await administer('Applications', LINK, /^Roles/, /^editor/);
+  const admin = await administer('Applications', LINK, /^Roles/);
   await admin.pick('User', 'Ada');
-  await admin.push('Assign role');
+  await admin.push('Assign editor');
   admin.report('Give a role in an application');
   const claims = JSON.parse(Buffer.from((await obtainTokens('ada')).access_token.split('.')[1], 'base64url'));
   ensure(claims.roles?.includes('editor'), `the token lacks the role: ${JSON.stringify(claims)}`);

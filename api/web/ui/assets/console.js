@@ -53,7 +53,8 @@ for (const picker of document.querySelectorAll('[data-picker]')) {
 
   const search = async () => {
     const current = ++latest;
-    const response = await fetch(`/picker?${new URLSearchParams({ kind: picker.dataset.picker, search: input.value })}`).catch(() => null);
+    const { picker: kind, application = '' } = picker.dataset;
+    const response = await fetch(`/picker?${new URLSearchParams({ kind, application, search: input.value })}`).catch(() => null);
     const html = response?.ok && !response.redirected ? await response.text() : '';
     if (current === latest) matches.replaceChildren(...new DOMParser().parseFromString(html, 'text/html').querySelectorAll('li'));
   };

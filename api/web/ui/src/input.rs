@@ -132,6 +132,13 @@ impl FormInput {
         Self { kind: InputKind::Picker(PickerState::new(kind)), max_length: 512, ..self }
     }
 
+    /// Turns the field into a picker for the roles of one client or, with an empty ID, for all roles.
+    #[must_use]
+    pub fn into_role_picker(self, application: &str) -> Self {
+        let state = PickerState { application: application.to_owned(), ..PickerState::new(PickerKind::Role) };
+        Self { kind: InputKind::Picker(state), ..self.into_picker(PickerKind::Role) }
+    }
+
     /// Returns the state of a picker, or `None` for other kinds.
     #[must_use]
     pub const fn picker_state(&self) -> Option<&PickerState> {

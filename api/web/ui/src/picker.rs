@@ -76,6 +76,8 @@ pub struct PickerMatches {
 pub struct PickerState {
     /// The kind of object.
     pub kind: PickerKind,
+    /// The client whose roles are offered; empty for all roles, and for other kinds.
+    pub application: String,
     /// The labels of the selected values. A value without a label is shown as it is.
     pub labels: Vec<InputChoice>,
     /// The text in the search field.
@@ -86,7 +88,7 @@ pub struct PickerState {
 
 impl PickerState {
     pub(crate) const fn new(kind: PickerKind) -> Self {
-        Self { kind, labels: Vec::new(), search: String::new(), matches: None }
+        Self { kind, application: String::new(), labels: Vec::new(), search: String::new(), matches: None }
     }
 
     /// Returns the values of the field, each with its label.

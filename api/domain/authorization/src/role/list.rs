@@ -5,8 +5,10 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_identity::access::Permission;
 use woad_identity::users::admin_role::RoleHolder;
-use woad_identity::users::app_role::{CatalogueCache, RoleAssignments, RoleCatalogues, RoleName, RoleProposals};
-use woad_identity::{Caller, RealmId, UserId};
+use woad_identity::users::app_role::{
+    CatalogueCache, RoleAssignments, RoleCatalogues, RoleDefinition, RoleName, RoleProposals,
+};
+use woad_identity::{Caller, ClientId, RealmId, UserId};
 
 use super::define::RoleSettings;
 use crate::error::AuthorizationResult;
@@ -21,6 +23,46 @@ pub struct ApplicationRoleView {
     /// The role's definition.
     #[serde(flatten)]
     pub fields: RoleSettings,
+}
+
+/// Converts a stored definition, omitting the included roles that have been deleted.
+fn to_settings<R: Read>(
+    catalogues: &mut CatalogueCache<'_, R>,
+    definition: RoleDefinition,
+) -> AuthorizationResult<RoleSettings> {
+    let mut includes = Vec::new();
+    for (other, created_revision) in definition.includes {
+        if catalogues.find_live_role(&super::parse_name(&other)?, created_revision)?.is_some() {
+            includes.push(other);
+        }
+    }
+    Ok(RoleSettings { description: definition.description, includes, needs_approval: definition.needs_approval })
+}
+
+/// Returns a role's definition, or `None` if the role does not exist.
+pub fn get(
+    read: &impl Read,
+    realm: &RealmId,
+    role: &RoleName,
+    caller: &Caller,
+) -> AuthorizationResult<Option<RoleSettings>> {
+    find::authorize(read, realm, caller, Permission::ReadRealm)?;
+    let mut catalogues = CatalogueCache::new(read, realm);
+    let definition = catalogues.find_role(role)?.cloned();
+    definition.map(|definition| to_settings(&mut catalogues, definition)).transpose()
+}
+
+/// Lists the names and descriptions of a client's roles. Client administrators need them to restrict access to it.
+pub fn list_descriptions(
+    read: &impl Read,
+    realm: &RealmId,
+    client: &ClientId,
+    caller: &Caller,
+) -> AuthorizationResult<Vec<(RoleName, String)>> {
+    find::authorize(read, realm, caller, Permission::ReadClients)?;
+    let catalogue = read.get::<RoleCatalogues>(&(realm.clone(), client.to_string()))?;
+    let roles = catalogue.into_iter().flat_map(|catalogue| catalogue.row.roles);
+    Ok(roles.map(|(name, role)| (RoleName::from_stored(client.as_str(), &name), role.description)).collect())
 }
 
 /// Lists the roles of a client, the realm's roles (for an empty ID), or all roles (for `None`).
@@ -44,17 +86,7 @@ pub fn list(
     let mut roles = Vec::new();
     for catalogue in stored_catalogues {
         for (name, definition) in catalogue.row.roles {
-            let mut includes = Vec::new();
-            for (other, created_revision) in definition.includes {
-                if catalogues.find_live_role(&super::parse_name(&other)?, created_revision)?.is_some() {
-                    includes.push(other);
-                }
-            }
-            let fields = RoleSettings {
-                description: definition.description,
-                includes,
-                needs_approval: definition.needs_approval,
-            };
+            let fields = to_settings(&mut catalogues, definition)?;
             roles
                 .push(ApplicationRoleView { role: RoleName::from_stored(&catalogue.key.1, &name).to_string(), fields });
         }

@@ -20,7 +20,9 @@ pub use define::{MAX_DESCRIPTION, RoleSettings, define};
 pub use delete::delete;
 pub use group_assignments::find_with_groups;
 pub use holders::list_direct_holders;
-pub use list::{ApplicationRoleView, RoleProposalView, is_assigned, list, list_named, list_proposals};
+pub use list::{
+    ApplicationRoleView, RoleProposalView, get, is_assigned, list, list_descriptions, list_named, list_proposals,
+};
 pub use woad_identity::users::app_role::RoleName;
 
 use crate::error::{AuthorizationError, AuthorizationResult};

@@ -3,15 +3,14 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{DAY_MS, View};
-use woad_authorization::role::{self, ApplicationRoleView, GrantOutcome};
+use raft_store_core::View;
+use woad_authorization::role::{self, ApplicationRoleView};
 use woad_authorization::{AuthorizationResult, resolve_holder};
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::ClientId;
 use woad_identity::access::Permission;
 use woad_identity::references::ReferenceTarget;
-use woad_identity::users::group::MembershipPeriod;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
@@ -20,12 +19,13 @@ use woad_ui::input::FormInput;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::pagination::Pagination;
-use woad_ui::picker::PickerKind;
 use woad_ui::{page, urls};
 
+use super::role_assignment;
+use super::role_definition::{self, ORIGINAL};
 use super::role_holders::{HolderRow, list_holders};
-use super::role_list::{INCLUDES, build_inputs, label_within, list_href, parse_fields, role_href};
-use crate::panel::{self, PanelForm, field_value, optional_input, optional_value};
+use super::role_list::{label_within, list_href, role_href};
+use crate::panel::{self, PanelForm, field_value};
 use crate::picker;
 use crate::references::DeletionNotice;
 
@@ -49,6 +49,7 @@ struct RolePage {
     can_manage: bool,
     grant_fields: Vec<FormInput>,
     definition_fields: Vec<FormInput>,
+    fingerprint: String,
     errors: FormErrors,
 }
 
@@ -71,12 +72,11 @@ fn build_page(
     let roles = role::list(view, request.realm(), Some(parsed.application()), &request.caller)?;
     let Some(role) = roles.into_iter().find(|other| other.role == name) else { return Ok(None) };
     let (holders, next) = list_holders(request, view, &name, request.query_param("after"), MAX_STEPS)?;
-    let grantee = vec![
-        optional_input(lang, "user", ["app-roles-user", ""], "").into_picker(PickerKind::User),
-        optional_input(lang, "group", ["app-roles-group", ""], "").into_picker(PickerKind::Group),
-        optional_input(lang, "starts", ["app-roles-first-day", ""], "").into_date(),
-        optional_input(lang, "ends", ["panel-last-day", ""], "").into_date(),
-    ];
+    let mut grantee = role_assignment::build_holder_inputs(lang);
+    grantee.extend(role_assignment::build_period_inputs(lang));
+    // A form that is shown again keeps its fingerprint, unless it reports the conflict.
+    let shown = request.form().get(ORIGINAL).filter(|_| !errors.has(ORIGINAL));
+    let definition = role_definition::build_inputs(lang, parsed.application(), &role.fields);
     let includes = role.fields.includes.iter().map(|other| label_within(request, view, other, parsed.application()));
     let section = if parsed.application().is_empty() { MenuSection::Access } else { MenuSection::Applications };
     Ok(Some(RolePage {
@@ -94,7 +94,8 @@ fn build_page(
         },
         can_manage: request.has_permission(view, Permission::Administer)?,
         grant_fields: PanelForm::post(request, "grant", grantee, "app-roles-give").inputs,
-        definition_fields: PanelForm::post(request, "define", build_inputs(lang, &role.fields), "clients-save").inputs,
+        definition_fields: PanelForm::post(request, "define", definition, "clients-save").inputs,
+        fingerprint: shown.map_or_else(|| role_definition::fingerprint(&role.fields), str::to_owned),
         role,
         errors: errors.clone(),
     }))
@@ -113,38 +114,6 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     render(&request, request.query_param("name"), FormErrors::empty()).await
 }
 
-async fn grant(request: &AuthenticatedRequest, name: &str) -> Result<Result<FlashMessage, FormErrors>, PageError> {
-    let lang = request.lang();
-    let realm = request.realm();
-    let caller = &request.caller;
-    let period = match (panel::parse_day_end(request, "starts"), panel::parse_day_end(request, "ends")) {
-        (Ok(first), Ok(expires_ms)) => MembershipPeriod { starts_ms: first.saturating_sub(DAY_MS), expires_ms },
-        (Err(errors), _) | (_, Err(errors)) => return Ok(Err(errors)),
-    };
-    let user = optional_value(request, "user");
-    let group = optional_value(request, "group");
-    if user.is_some() == group.is_some() {
-        return Ok(Err(FormErrors::single("user", lang.text("app-roles-subject-hint"))));
-    }
-    // The picker also accepts an email address.
-    let found = request.read(|view| {
-        let reader = request.authorize_read(view, Permission::ReadRealm)?;
-        user.as_deref().map_or(Ok(None), |text| picker::find_user(reader, text))
-    });
-    let user = found.await?.map(|found| found.key.1.to_string()).or(user);
-    let result = panel::transact(request, |tx| {
-        let grantee = resolve_holder(tx, realm, user.as_deref(), group.as_deref(), caller)?;
-        role::grant(tx, realm, &role::parse_name(name)?, grantee, period, caller)
-    });
-    Ok(match result.await? {
-        Ok(GrantOutcome::Given) => Ok(FlashMessage::success(lang.text("app-roles-is-given"))),
-        Ok(GrantOutcome::Proposed) => Ok(FlashMessage::success(lang.text("app-roles-is-proposed"))),
-        Err(error) => {
-            Err(FormErrors::single(if group.is_some() { "group" } else { "user" }, panel::error_message(lang, &error)))
-        }
-    })
-}
-
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let lang = request.lang();
@@ -152,17 +121,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let caller = &request.caller;
     let name = field_value(&request, "name");
     let result = match panel::submitted_action(&request) {
-        "grant" => grant(&request, name).await?,
-        "define" => {
-            match panel::transact(&request, |tx| {
-                role::define(tx, realm, &role::parse_name(name)?, &parse_fields(&request), caller)
-            })
-            .await?
-            {
-                Ok(()) => Ok(FlashMessage::success(lang.text("panel-saved"))),
-                Err(error) => Err(FormErrors::single(INCLUDES, panel::error_message(lang, &error))),
-            }
-        }
+        "grant" => role_assignment::grant(&request, name).await?,
+        "define" => role_definition::update(&request, name).await?,
         "withdraw" => {
             let result = panel::transact(&request, |tx| {
                 let grantee =

@@ -12,6 +12,8 @@ mod explain;
 mod html;
 mod list;
 mod policy_text;
+mod role_assignment;
+mod role_definition;
 mod role_holders;
 pub(crate) mod role_list;
 mod scope;

@@ -6,25 +6,26 @@ use raft_store_core::View;
 use woad_authorization::role::{self, RoleProposalView, RoleSettings};
 use woad_authorization::{AuthorizationResult, resolve_holder};
 use woad_identity::ClientId;
-use woad_identity::access::Permission;
+use woad_identity::access::{Permission, can_approve};
 use woad_identity::listing::RealmLists;
 use woad_identity::text::to_single_line;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
-use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
-use woad_ui::pagination::{self, Pagination};
+use woad_ui::pagination::{PageSelector, Pagination};
 use woad_ui::picker::PickerKind;
 use woad_ui::{time_format, urls};
 
+use super::role_assignment;
+use super::role_definition::{INCLUDES, build_inputs, parse_fields};
 use super::role_holders::{HolderRow, list_holders};
-use crate::panel::{self, PanelForm, field_value, optional_input, prefilled_checkbox_input, required_input};
+use crate::panel::{self, PanelForm, field_value, optional_input, required_input};
 use crate::{clients, picker};
 
 const APPLICATION: &str = "application";
-pub(super) const INCLUDES: &str = "lines-includes";
+const PAGE: PageSelector = PageSelector { parameter: "from", size: 25 };
 const MAX_HOLDERS: usize = 3;
 const MAX_PROPOSALS: usize = 20;
 const MAX_SUMMARY_CHARS: usize = 120;
@@ -37,28 +38,6 @@ pub(super) fn role_href(role: &str) -> String {
 /// Returns the URL of a client's roles, or of all roles.
 pub(super) fn list_href(client: Option<&ClientId>) -> String {
     client.map_or_else(|| "/access/roles".to_owned(), |id| clients::href(id, "/roles"))
-}
-
-/// Builds the inputs that define a role.
-pub(super) fn build_inputs(lang: Lang, fields: &RoleSettings) -> Vec<FormInput> {
-    vec![
-        optional_input(lang, "description", ["app-roles-description", ""], &fields.description),
-        optional_input(lang, INCLUDES, ["app-roles-includes", "app-roles-includes-hint"], fields.includes.join("\n"))
-            .into_picker(PickerKind::Role),
-        prefilled_checkbox_input(
-            lang,
-            "approval",
-            ["app-roles-approval", "app-roles-approval-hint"],
-            fields.needs_approval,
-        ),
-    ]
-}
-
-/// Parses the role definition from the submitted form.
-pub(super) fn parse_fields(request: &AuthenticatedRequest) -> RoleSettings {
-    let description = field_value(request, "description").to_owned();
-    let includes = panel::field_lines(request, INCLUDES);
-    RoleSettings { description, includes, needs_approval: request.form().has("approval") }
 }
 
 pub(crate) struct RoleRow {
@@ -75,6 +54,8 @@ pub(crate) struct ProposalRow {
     pub(crate) label: String,
     /// The time at which the assignment would end.
     pub(crate) ends: Option<String>,
+    /// Whether the caller may approve it, which its proposer and its recipient may not.
+    pub(crate) can_approve: bool,
     pub(crate) proposal: RoleProposalView,
 }
 
@@ -82,6 +63,8 @@ pub(crate) struct ProposalRow {
 pub(crate) struct RoleList {
     /// The URL to which the forms are submitted.
     pub(crate) action: String,
+    /// The same URL with the position of the page, whose roles the form for an assignment offers.
+    pub(crate) assign_action: String,
     pub(crate) signed_in_user_id: String,
     pub(crate) roles: Vec<RoleRow>,
     pub(crate) paging: Pagination,
@@ -91,6 +74,8 @@ pub(crate) struct RoleList {
     pub(crate) warning: Option<String>,
     /// The fields for a new role; empty if the caller may change nothing.
     pub(crate) fields: Vec<FormInput>,
+    /// The fields for an assignment; empty unless the list shows roles of one client that the caller may assign.
+    pub(crate) holder_fields: Vec<FormInput>,
     pub(crate) errors: FormErrors,
 }
 
@@ -111,7 +96,7 @@ fn load_roles(
     application: &str,
     lists: &RealmLists,
 ) -> AuthorizationResult<(Vec<RoleRow>, usize)> {
-    let range = pagination::row_range(&request.page.call);
+    let range = PAGE.range(&request.page.call);
     let (roles, total) = if application.is_empty() {
         let (names, total) = lists.list_roles(range);
         (role::list_named(view, request.realm(), &names, &request.caller)?, total)
@@ -155,7 +140,15 @@ fn load_proposals(
     let mut rows = Vec::new();
     for proposal in proposals.into_iter().take(MAX_PROPOSALS) {
         let ends = proposal.assignment_expires_ms.map(|ms| time_format::format_date_time(request.lang(), ms).text);
-        rows.push(ProposalRow { label: label_within(request, view, &proposal.role, application)?, ends, proposal });
+        let own_proposer = (proposal.proposed_by == request.session.user().row.user_name).then(|| request.user_id());
+        let holder = resolve_holder(view, request.realm(), Some(&proposal.user), None, &request.caller)?;
+        let can_approve = can_approve(view, request.realm(), &request.caller, own_proposer, holder)?;
+        rows.push(ProposalRow {
+            label: label_within(request, view, &proposal.role, application)?,
+            ends,
+            can_approve,
+            proposal,
+        });
     }
     Ok((rows, count))
 }
@@ -182,19 +175,27 @@ impl RoleList {
                 optional_input(lang, APPLICATION, ["client-tab-label", "app-roles-application-hint"], application);
             fields.extend(client.is_none().then(|| owner.into_picker(PickerKind::Application)));
             fields.push(required_input(lang, "name", ["client-form-name", "app-roles-name-hint"], ""));
-            fields.extend(build_inputs(lang, &RoleSettings::default()));
+            fields.extend(build_inputs(lang, client.map_or("", ClientId::as_str), &RoleSettings::default()));
             fields = PanelForm::post(request, "new", fields, "app-roles-new").inputs;
             picker::populate(request, &mut fields).await?;
         }
+        let mut holder_fields = Vec::new();
+        if client.is_some() && !fields.is_empty() && !roles.is_empty() {
+            let inputs = role_assignment::build_holder_inputs(lang);
+            holder_fields = PanelForm::post(request, "grant", inputs, "app-roles-give").inputs;
+            picker::populate(request, &mut holder_fields).await?;
+        }
         Ok(Self {
             action: list_href(client),
+            assign_action: urls::build(&list_href(client), &[(PAGE.parameter, request.query_param(PAGE.parameter))]),
             signed_in_user_id: request.user_id().to_string(),
             roles,
-            paging: Pagination::new(lang, &request.page.call, total),
+            paging: Pagination::for_selector(lang, &request.page.call, PAGE, total),
             proposals,
             proposal_count,
             warning,
             fields,
+            holder_fields,
             errors,
         })
     }
@@ -233,6 +234,19 @@ async fn create(request: &AuthenticatedRequest, application: &str) -> Result<Res
     })
 }
 
+/// Assigns the role whose button submitted the form.
+async fn assign(
+    request: &AuthenticatedRequest,
+    client: Option<&ClientId>,
+) -> Result<Result<Response, FormErrors>, PageError> {
+    // The Enter key names no role, so it only searches.
+    let (Some(id), Some(name)) = (client, request.form().get("role")) else { return Ok(Err(FormErrors::empty())) };
+    match role_assignment::grant(request, &format!("{id}/{name}")).await? {
+        Ok(outcome) => request.redirect_with_outcome(&list_href(client), outcome).await.map(Ok),
+        Err(errors) => Ok(Err(errors)),
+    }
+}
+
 /// Applies one of the list's forms. Returns a redirect, or the errors with which to show the list again.
 pub(crate) async fn apply_form(
     request: &AuthenticatedRequest,
@@ -242,6 +256,7 @@ pub(crate) async fn apply_form(
         "new" => {
             return create(request, client.map_or_else(|| field_value(request, APPLICATION), ClientId::as_str)).await;
         }
+        "grant" => return assign(request, client).await,
         "approve" => true,
         "turn-down" => false,
         _ => return Ok(Err(FormErrors::empty())),

@@ -3,7 +3,7 @@
 use serde_json::{Map, Value};
 use woad_admin_api::client::ClientTemplate;
 use woad_http::Form;
-use woad_identity::clients::client::{Client, GrantType};
+use woad_identity::clients::client::{AuthMethod, Client, GrantType};
 use woad_identity::text::trim;
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
@@ -22,6 +22,10 @@ pub(crate) const SCOPE: &str = "scope";
 pub(crate) const HOME_PAGE: &str = "home";
 /// The form field with the client's contacts.
 pub(crate) const CONTACTS: &str = "lines-contacts";
+/// The form field, and the client's field, with the required PKCE method.
+pub(crate) const PKCE: &str = "code_challenge_method";
+/// The values of that field, each with the message key of its label.
+pub(crate) const PKCE_CHOICES: [(&str, &str); 2] = [("S256", "clients-pkce-required"), ("", "clients-pkce-optional")];
 
 /// The maximum length of a multi-line field: enough for 100 URLs of moderate length.
 const MAX_MULTILINE_LENGTH: usize = 8 * 1024;
@@ -64,7 +68,11 @@ impl ClientFormInputs {
         let hint = lang.text("client-form-more");
         Self {
             primary_inputs: [name, kind, addresses].map(to_new_input).into(),
-            collapsed_inputs: advanced_inputs.map(to_new_input).into(),
+            collapsed_inputs: advanced_inputs
+                .into_iter()
+                .chain([build_pkce_input(lang, "S256")])
+                .map(to_new_input)
+                .collect(),
             hint,
         }
     }
@@ -76,10 +84,14 @@ impl ClientFormInputs {
         let uses_code_flow = client.allows_grant(GrantType::AuthorizationCode);
         let addresses =
             uses_code_flow.then_some(FormInput { required: client.forward_auth_origins.is_empty(), ..addresses });
+        let is_pkce_locked = !client.dynamically_registered || client.locked_fields.iter().any(|field| field == PKCE);
+        let is_confidential = client.auth_method().is_ok_and(|method| method != AuthMethod::None);
+        let pkce =
+            (uses_code_flow && is_confidential && !is_pkce_locked).then(|| build_pkce_input(lang, pkce_value(client)));
         let first = std::iter::once(name).chain(addresses);
         Self {
             primary_inputs: first.map(|input| input.with_submitted(form)).collect(),
-            collapsed_inputs: advanced_inputs.map(|input| input.with_submitted(form)).into(),
+            collapsed_inputs: advanced_inputs.into_iter().chain(pkce).map(|input| input.with_submitted(form)).collect(),
             hint: lang.text("client-form-more-known"),
         }
     }
@@ -136,6 +148,19 @@ impl ClientFormInputs {
     }
 }
 
+/// Returns the value of the [`PKCE`] field for a client.
+pub(crate) fn pkce_value(client: &Client) -> &'static str {
+    if client.requires_pkce() { "S256" } else { "" }
+}
+
+fn build_pkce_input(lang: Lang, value: &str) -> FormInput {
+    FormInput {
+        kind: InputKind::Select(PKCE_CHOICES.map(|(value, key)| InputChoice::new(value, lang.text(key))).into()),
+        hint: lang.text("clients-pkce-hint"),
+        ..FormInput::from_stored(PKCE, lang.text("clients-pkce"), value)
+    }
+}
+
 /// Returns the non-empty lines of a text, trimmed.
 pub(crate) fn non_empty_lines(text: &str) -> Vec<String> {
     text.lines().map(trim).filter(|line| !line.is_empty()).map(str::to_owned).collect()
@@ -150,6 +175,9 @@ pub(crate) fn parse_client_fields(form: &Form) -> Map<String, Value> {
         .map_or(ClientTemplate::Web, |(_, kind, ..)| kind);
     let mut fields = kind.default_fields();
     fields.insert("client_name".to_owned(), field_value(NAME).into());
+    if kind == ClientTemplate::Web {
+        fields.insert(PKCE.to_owned(), field_value(PKCE).into());
+    }
     for (name, text) in [("scope", field_value(SCOPE)), ("client_uri", parse_urls(&field_value(HOME_PAGE)).join(" "))] {
         if !text.is_empty() {
             fields.insert(name.to_owned(), text.into());

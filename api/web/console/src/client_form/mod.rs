@@ -10,6 +10,7 @@ mod urls;
 pub(crate) use credentials::ClientCredentialsPage;
 pub(crate) use errors::{FORM, to_form_errors};
 pub(crate) use inputs::{
-    CONTACTS, ClientFormInputs, HOME_PAGE, NAME, REDIRECT_URIS, SCOPE, non_empty_lines, parse_client_fields,
+    CONTACTS, ClientFormInputs, HOME_PAGE, NAME, PKCE, PKCE_CHOICES, REDIRECT_URIS, SCOPE, non_empty_lines,
+    parse_client_fields, pkce_value,
 };
 pub(crate) use urls::parse_urls;

@@ -26,6 +26,7 @@ use super::tabs::{ClientHeader, ClientTab, TabPage};
 use super::user_check::{self, AccessVerdict};
 use super::{find_client, format_user_count, href, path_client_id};
 use crate::path::IdPath;
+use crate::picker;
 
 /// The radio buttons that open or restrict the client.
 const WHO: &str = "who";
@@ -76,7 +77,7 @@ fn build_fields(lang: Lang, read: &impl Read, client: &StoredRecord<Clients>) ->
             ..stored(WHO, "client-gate-admit", if row.restrict_access { SELECTED } else { ALL })
         },
         stored(GROUPS, "client-gate-groups", &groups.join("\n")).into_picker(PickerKind::Group),
-        stored(ROLES, "client-gate-roles", &roles.join("\n")).into_picker(PickerKind::Role),
+        stored(ROLES, "client-gate-roles", &roles.join("\n")).into_role_picker(id.as_str()),
         FormInput {
             kind: InputKind::Checkbox,
             hint: lang.text("clients-factor-hint"),
@@ -137,7 +138,9 @@ async fn render(request: &AuthenticatedRequest, id: &ClientId, errors: &FormErro
                 role_audiences: if row.has_all_role_audiences() {
                     lang.text("consent-any-application")
                 } else {
-                    row.role_audiences.join(", ")
+                    let name =
+                        |id: &String| Ok(picker::find_client_name(request, view, id)?.unwrap_or_else(|| id.clone()));
+                    row.role_audiences.iter().map(name).collect::<Result<Vec<_>, AbortError>>()?.join(", ")
                 },
                 errors: errors.clone(),
                 layout,

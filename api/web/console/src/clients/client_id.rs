@@ -17,7 +17,7 @@ use woad_ui::form_errors::FormErrors;
 use woad_ui::input::{FormInput, InputKind};
 
 use super::{find_client, href};
-use crate::panel::{field_value, optional_input};
+use crate::panel::{checkbox_input, field_value, optional_input};
 
 const FIELD: &str = "client_id";
 /// IDs that are never derived: the default client of `woadctl login`, and the path of the form for a new client.
@@ -38,10 +38,25 @@ pub(super) enum CreationError {
     InvalidField(InvalidClientError),
 }
 
-/// Builds the field for the client ID.
-pub(super) fn build_input(request: &AuthenticatedRequest) -> FormInput {
-    let input = optional_input(request.lang(), FIELD, ["client-form-id", "clients-id-hint"], "");
-    FormInput { kind: InputKind::SingleLine("url"), ..input }.with_submitted(request.form())
+/// Returns the name of the checkbox that confirms the reuse of a deleted client's ID. It applies to that ID only.
+fn reuse_field(id: &str) -> String {
+    format!("id-{id}-reused")
+}
+
+/// Inserts the field for the client ID after the first input, with a checkbox if the ID needs confirmation.
+pub(super) fn insert_inputs(request: &AuthenticatedRequest, errors: &FormErrors, inputs: &mut Vec<FormInput>) {
+    let (lang, form) = (request.lang(), request.form());
+    let input = optional_input(lang, FIELD, ["client-form-id", "clients-id-hint"], "");
+    inputs.insert(1, FormInput { kind: InputKind::SingleLine("url"), ..input }.with_submitted(form));
+    let reuse = reuse_field(field_value(request, FIELD));
+    if errors.has(&reuse) || form.has(&reuse) {
+        inputs.insert(2, checkbox_input(lang, &reuse, ["clients-id-reuse", ""]).with_submitted(form));
+    }
+}
+
+/// Returns whether an ID can be a segment of a URL's path as it is.
+pub(super) fn is_path_segment(id: &str) -> bool {
+    id.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c))
 }
 
 /// Returns the seed of the ID for a name from which none can be derived. The form carries it, so that submitting twice
@@ -102,12 +117,20 @@ pub(super) async fn create_client(
         let chosen = match field_value(request, FIELD) {
             "" => derive_id(request, tx, fields.client_name.as_deref().unwrap_or_default())?,
             entered => match ClientId::parse(entered) {
-                Ok(id) if entered.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c)) => Some(id),
+                Ok(id) if is_path_segment(entered) => Some(id),
                 _ => return fail(reject("clients-id-invalid", entered)),
             },
         };
         if let Some(id) = &chosen {
-            access::authorize_chosen_client_id(tx, request.realm(), &request.caller, id)?;
+            match access::authorize_chosen_client_id(tx, request.realm(), &request.caller, id) {
+                Err(abort) if abort.denial().is_some() => return fail(reject("clients-id-uuid", id.as_str())),
+                result => result?,
+            }
+            let reuse = reuse_field(id.as_str());
+            if !request.form().has(&reuse) && client::was_deleted(tx, request.realm(), id)? {
+                let warning = request.lang().with("clients-id-deleted", "id", id.as_str());
+                return fail(CreationError::UnusableId(FormErrors::single(reuse, warning)));
+            }
         }
         let id = chosen.unwrap_or_else(|| ClientId::from_seed(&seed));
         if find_client(request, tx, &id)?.is_some_and(|existing| is_resubmission(&existing.row, fields, tx.now())) {

@@ -26,7 +26,7 @@ use super::client_id::{self, CreationError};
 use super::href;
 use super::integration::build_snippets;
 use super::setting::{ClientJson, ClientSetting};
-use super::settings_catalogue::{advanced_settings, claim_settings, other_scopes_setting, pkce_setting};
+use super::settings_catalogue::{advanced_settings, claim_settings, other_scopes_setting};
 use crate::client_form::{self, ClientCredentialsPage, ClientFormInputs, FORM, SCOPE};
 
 const APPROVED: &str = "approved_for_everybody";
@@ -76,7 +76,7 @@ fn extra_settings(profile: JwtProfile, can_preapprove: bool) -> (Vec<ClientSetti
     let initial = advanced_settings(can_preapprove)
         .into_iter()
         .filter(|setting| INITIAL_SETTINGS.contains(&setting.id().as_str()));
-    (claim_settings(profile).collect(), initial.chain([pkce_setting(), other_scopes_setting()]).collect())
+    (claim_settings(profile).collect(), initial.chain([other_scopes_setting()]).collect())
 }
 
 async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
@@ -100,14 +100,13 @@ fn build_page(
     let can_preapprove =
         view.level() >= ClusterLevel::RELEASE_0_3 && request.has_permission(view, Permission::Administer)?;
     let (disclosure_settings, advanced_settings) = extra_settings(profile, can_preapprove);
-    let mut defaults = ClientTemplate::Web.default_fields();
-    defaults.insert(pkce_setting().id(), "S256".into());
+    let defaults = ClientTemplate::Web.default_fields();
     let build_input = |setting: ClientSetting| {
         let input = setting.input(lang, &setting.value(&defaults, profile));
         FormInput { original_value: None, ..input }.with_submitted(form)
     };
     let mut client_form_inputs = ClientFormInputs::new(lang, form);
-    client_form_inputs.primary_inputs.insert(1, client_id::build_input(request));
+    client_id::insert_inputs(request, &errors, &mut client_form_inputs.primary_inputs);
     let mut advanced_inputs: Vec<FormInput> = advanced_settings.into_iter().map(build_input).collect();
     advanced_inputs.extend(client_form_inputs.collapsed_inputs.into_iter().filter(|input| input.id != SCOPE));
     if form.parameters().is_empty() {

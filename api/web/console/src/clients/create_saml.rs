@@ -71,7 +71,7 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         let [mut primary_inputs, disclosure_inputs, advanced_inputs]: [Vec<_>; 3] =
             [first, disclosure_settings, advanced_settings]
                 .map(|settings: Vec<_>| settings.into_iter().map(build_input).collect());
-        primary_inputs.insert(1, client_id::build_input(request));
+        client_id::insert_inputs(request, &errors, &mut primary_inputs);
         let layout = PageLayout { failed: !errors.is_empty(), ..request.layout(view, MenuSection::Applications)? };
         let user_id = request.user_id().to_string();
         let metadata_url = endpoint_url(&request.page.call.realm.row.issuer, METADATA_PATH);

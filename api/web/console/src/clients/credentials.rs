@@ -6,8 +6,7 @@ use raft_store_core::{AbortError, Read as _, Timestamp};
 use serde_json::Value;
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
-use woad_identity::ClientId;
-use woad_identity::clients::client::{AuthMethod, Client, GrantType, to_object};
+use woad_identity::clients::client::{Client, GrantType};
 use woad_identity::text::to_single_line;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
@@ -61,7 +60,7 @@ fn list_secrets(lang: Lang, client: &Client, now: Timestamp) -> Vec<SecretRow> {
     rows.collect()
 }
 
-fn list_facts(lang: Lang, id: &ClientId, client: &Client) -> Result<Vec<(&'static str, String)>, AbortError> {
+fn list_facts(lang: Lang, client: &Client) -> Result<Vec<(&'static str, String)>, AbortError> {
     if let Some(saml) = &client.saml {
         return Ok(vec![("clients-saml-entity", saml.service_provider.entity_id.clone())]);
     }
@@ -71,11 +70,9 @@ fn list_facts(lang: Lang, id: &ClientId, client: &Client) -> Result<Vec<(&'stati
     let method_name = format!("{} {}", method.name(), client.certificate_name);
     let mut facts = vec![("clients-method", method_name), ("client-keys-grants", grants.join(", "))];
     if client.allows_grant(GrantType::AuthorizationCode) {
-        let challenge = to_object(id, client)?.code_challenge_method;
-        let is_required = method == AuthMethod::None || matches!(challenge, Some("S256" | "plain"));
         facts.push((
             "clients-pkce",
-            lang.text(if is_required { "clients-pkce-required" } else { "clients-pkce-optional" }),
+            lang.text(if client.requires_pkce() { "clients-pkce-required" } else { "clients-pkce-optional" }),
         ));
     }
     Ok(facts)
@@ -106,7 +103,7 @@ pub(super) async fn show(
                 layout,
                 header,
                 secrets: uses_secret.then(|| list_secrets(request.lang(), row, view.now())),
-                facts: list_facts(request.lang(), &id, row)?,
+                facts: list_facts(request.lang(), row)?,
                 keys: list_keys(row),
                 workload: workload.filter(|text| !text.is_empty()).cloned().collect(),
             })

@@ -23,6 +23,7 @@ use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
 use woad_ui::layout::PageLayout;
+use woad_ui::picker::PickerKind;
 use woad_ui::urls;
 
 use super::owner_list::OwnerList;
@@ -58,7 +59,7 @@ struct EditClientPage {
 
 impl TabPage for EditClientPage {
     fn pickers(&mut self) -> Vec<&mut FormInput> {
-        self.owners.picker.iter_mut().collect()
+        self.owners.picker.iter_mut().chain(&mut self.primary_inputs).collect()
     }
 }
 
@@ -207,6 +208,9 @@ async fn render(
                     let none = InputChoice::new("", lang.text("client-tab-none"));
                     let names = issuers.iter().map(|(name, _)| InputChoice::new(name, name));
                     input.kind = InputKind::Select(std::iter::once(none).chain(names).collect());
+                }
+                if setting.matches_field("role_audiences") {
+                    input = input.into_picker(PickerKind::Application);
                 }
                 // The submitted form may be another one, without this field.
                 if FieldChange::from_form(form, &input.id, &input.value) != FieldChange::Unchanged {

@@ -8,7 +8,9 @@ macro_rules! guide {
     };
 }
 
-const EXAMPLE_ISSUER: &str = "https://iam.example.org";
+pub(super) const EXAMPLE_ISSUER: &str = "https://iam.example.org";
+pub(super) const PROXY_GUIDE: &str = guide!("forward-auth");
+const KUBERNETES_GUIDE: &str = guide!("kubernetes");
 
 /// An application guide, and the example values in its code blocks.
 pub(super) struct Guide {
@@ -38,7 +40,8 @@ pub(super) static GUIDES: [Guide; 5] = [
             (" portal\n", " {id}\n"),
             ("Secret        …", "Secret        {secret}"),
             ("Passphrase    …", "Passphrase    {passphrase}"),
-            ("<Location /protected>", "<Location {directory}>"),
+            // The redirect URI does not reveal which paths need protection, so all of them get it.
+            ("<Location /protected>", "<Location />"),
         ],
     },
     Guide {
@@ -117,7 +120,7 @@ pub(super) struct FilledGuide {
 
 /// Whether a value needs no quoting in any of the guides' languages. Users can register clients, so their values must
 /// not become code that an administrator runs.
-fn is_literal(value: &str) -> bool {
+pub(super) fn is_literal(value: &str) -> bool {
     value.chars().all(|c| c.is_ascii_alphanumeric() || "-_.:/@~".contains(c))
 }
 
@@ -127,6 +130,10 @@ impl GuideValues<'_> {
         if is_literal(self.id) { self.id } else { "YOUR_CLIENT_ID" }
     }
 
+    fn has_scope(&self, scope: &str) -> bool {
+        self.scope.split(' ').any(|held| held == scope)
+    }
+
     fn web_redirect_uris(&self) -> impl Iterator<Item = &str> {
         let is_web = |uri: &&str| uri.starts_with("https://") || uri.starts_with("http://");
         self.redirect_uris.iter().map(String::as_str).filter(is_web).filter(|uri| is_literal(uri))
@@ -134,7 +141,7 @@ impl GuideValues<'_> {
 }
 
 /// Replaces texts in one pass, so that no replacement is replaced again. Of two at one position, the first wins.
-fn replace_all(mut text: &str, replacements: &[(&str, &str)]) -> String {
+pub(super) fn replace_all(mut text: &str, replacements: &[(&str, &str)]) -> String {
     let mut result = String::new();
     while let Some(((before, after), new)) = (replacements.iter())
         .filter_map(|(old, new)| Some((text.split_once(old)?, *new)))
@@ -146,11 +153,33 @@ fn replace_all(mut text: &str, replacements: &[(&str, &str)]) -> String {
     result + text
 }
 
+/// Returns a guide's code blocks, except those that configure Woad.
+pub(super) fn code_blocks(guide: &str) -> impl Iterator<Item = &str> {
+    let blocks = guide.split("```").skip(1).step_by(2).filter_map(|block| Some(block.split_once('\n')?.1));
+    blocks.filter(|block| !block.starts_with("woadctl "))
+}
+
+/// Fills the options of the Kubernetes API server and of kubelogin, which use a public client.
+pub(super) fn fill_kubernetes(values: &GuideValues<'_>) -> FilledGuide {
+    const REDIRECT_URI: &str = "http://localhost:8000";
+    let blocks: Vec<&str> = code_blocks(KUBERNETES_GUIDE).filter(|block| block.contains(EXAMPLE_ISSUER)).collect();
+    let id_option = format!("client-id {}", values.literal_id());
+    let replacements = [(EXAMPLE_ISSUER, values.issuer), ("client-id kubernetes", id_option.as_str())];
+    let scopes = ["openid", "profile", "groups", "offline_access"];
+    FilledGuide {
+        code: replace_all(blocks.join("\n").trim_end(), &replacements),
+        missing_redirect_uri: values
+            .redirect_uris
+            .iter()
+            .all(|uri| uri != REDIRECT_URI)
+            .then(|| REDIRECT_URI.to_owned()),
+        missing_scopes: scopes.into_iter().filter(|scope| !values.has_scope(scope)).collect(),
+    }
+}
+
 impl Guide {
-    /// Returns the guide's code blocks, except those that configure Woad.
     fn code(&self) -> String {
-        let blocks = self.text.split("```").skip(1).step_by(2).filter_map(|block| Some(block.split_once('\n')?.1));
-        blocks.filter(|block| !block.starts_with("woadctl ")).collect::<Vec<_>>().join("\n")
+        code_blocks(self.text).collect::<Vec<_>>().join("\n")
     }
 
     /// Whether the guide turns off the rotation of refresh tokens.
@@ -174,20 +203,17 @@ impl Guide {
 
     pub(super) fn fill(&self, values: &GuideValues<'_>) -> FilledGuide {
         let redirect_uri = self.choose_redirect_uri(values);
-        let path = Url::parse(&redirect_uri).map(|url| url.path().to_owned()).unwrap_or_default();
-        let directory = path.rsplit_once('/').map(|(directory, _)| directory).filter(|text| !text.is_empty());
         let variables = [
             ("{id}", values.literal_id()),
             ("{secret}", values.secret),
             ("{passphrase}", values.passphrase),
             ("{issuer}", values.issuer),
-            ("{directory}", directory.unwrap_or("/")),
             ("{unless_roles}", if values.has_role_claim { "" } else { "# " }),
         ];
         // A request for a scope that the client lacks would fail.
         let separator = if self.scope_list.contains('"') { "\", \"" } else { " " };
         let (held, mut missing_scopes): (Vec<_>, Vec<_>) =
-            self.scope_list.split(separator).partition(|scope| values.scope.split(' ').any(|held| held == *scope));
+            self.scope_list.split(separator).partition(|scope| values.has_scope(scope));
         missing_scopes.retain(|scope| *scope != "groups");
         let scopes = held.join(separator);
         let example_callback = format!("{}{}", self.example_url, self.callback_path);
@@ -243,8 +269,8 @@ mod tests {
 
     #[test]
     fn redirect_uri_is_used_or_reported_as_missing() {
-        let [apache, hub, ..] = GUIDES.each_ref().map(|guide| fill(guide, "sky", "https://sky.test/cb"));
-        assert!(apache.code.contains("https://sky.test/cb\n") && apache.code.contains("<Location />"));
+        let [apache, hub, ..] = GUIDES.each_ref().map(|guide| fill(guide, "sky", "https://sky.test/oidc/cb"));
+        assert!(apache.code.contains("https://sky.test/oidc/cb\n") && apache.code.contains("<Location />"));
         assert_eq!(hub.missing_redirect_uri.unwrap(), "https://sky.test/hub/oauth_callback");
     }
 

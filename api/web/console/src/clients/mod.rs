@@ -18,6 +18,7 @@ mod kind;
 mod list;
 mod owner_list;
 mod owners;
+mod proxy_guide;
 mod revoke_tokens;
 mod roles;
 pub(crate) mod search;
@@ -30,6 +31,8 @@ mod user_check;
 
 #[cfg(test)]
 mod effects_test;
+#[cfg(test)]
+mod roles_test;
 #[cfg(test)]
 mod tabs_test;
 #[cfg(test)]

@@ -9,6 +9,7 @@ use super::claim_scopes::scopes_for_profile;
 use super::setting::ClientSetting;
 use super::setting::SettingInputKind::{Checkbox, Document, Duration, Line, Lines, Number, Origins, Select, Urls};
 use super::setting::SettingTarget::{self, Field, OtherScopes, Scope};
+use crate::client_form::{PKCE, PKCE_CHOICES};
 
 /// A group of settings that share one page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -234,10 +235,10 @@ const METHODS: &[(&str, &str)] = &[
 ];
 
 /// Returns the setting that requires PKCE. Public clients always need it.
-pub(super) fn pkce_setting() -> ClientSetting {
+fn pkce_setting() -> ClientSetting {
     ClientSetting {
-        target: Field("code_challenge_method"),
-        kind: Select(&[("S256", "clients-pkce-required"), ("", "clients-pkce-optional")]),
+        target: Field(PKCE),
+        kind: Select(&PKCE_CHOICES),
         label: "clients-pkce",
         hint: "clients-pkce-hint",
         applies_to: |client| uses_code_flow(client) && is_confidential(client),

@@ -18,32 +18,32 @@ const METADATA: &str = r#"<EntityDescriptor xmlns="urn:oasis:names:tc:SAML:2.0:m
 Binding="urn:oasis:names:tc:SAML:2.0:bindings:HTTP-POST" Location="https://library.example/acs"/>
 </SPSSODescriptor></EntityDescriptor>"#;
 
-fn fixture_with_sky() -> ConsoleFixture {
+pub(super) fn fixture_with_sky() -> ConsoleFixture {
     let fixture = ConsoleFixture::new();
     create_client(&fixture, "sky", json!({}));
     fixture
 }
 
-fn grant_to_ben(fixture: &ConsoleFixture, role: Role) -> Browser<'_> {
+pub(super) fn grant_to_ben(fixture: &ConsoleFixture, role: Role) -> Browser<'_> {
     fixture.run_operation(|tx| admin_role::grant(tx, &vo(), role, RoleHolder::User(BEN), None, &Caller::system()));
     fixture.browser("ben")
 }
 
-async fn edit(browser: &Browser<'_>, path: &str, changes: &[(&str, &str)]) -> TestResponse {
+pub(super) async fn edit(browser: &Browser<'_>, path: &str, changes: &[(&str, &str)]) -> TestResponse {
     save(browser, path, &browser.get(path).await, changes).await
 }
 
 /// Posts only these fields and the CSRF token.
-async fn post(browser: &Browser<'_>, path: &str, fields: &[(&str, &str)]) -> TestResponse {
+pub(super) async fn post(browser: &Browser<'_>, path: &str, fields: &[(&str, &str)]) -> TestResponse {
     let csrf = browser.get("/home").await.field_value("csrf");
     browser.post(path, &[fields, &[("csrf", csrf.as_str())]].concat()).await
 }
 
-async fn assign_editor(ada: &Browser<'_>, user: &str) -> TestResponse {
+pub(super) async fn assign_editor(ada: &Browser<'_>, user: &str) -> TestResponse {
     post(ada, "/access/role", &[("act", "grant"), ("name", "sky/editor"), ("user", user)]).await
 }
 
-async fn make_mira_editor(ada: &Browser<'_>) {
+pub(super) async fn make_mira_editor(ada: &Browser<'_>) {
     assert_eq!(edit(ada, "/applications/sky/roles", &[("name", "editor")]).await.status, 303);
     assert_eq!(assign_editor(ada, "mira@example.org").await.status, 303);
 }
@@ -88,11 +88,11 @@ async fn access_is_restricted_checked_and_opened_again() {
         assert!(edit(&ada, SKY, &[("who", who), (field, value)]).await.contains_text(error), "{error}");
     }
     let search = edit(&ada, SKY, &[("who", "selected"), ("lines-roles", "edi"), ("kept", "find:lines-roles:")]).await;
-    assert!(search.contains_text("Sky viewer: editor") && !load_client(&fixture, "sky").restrict_access);
+    assert!(search.text.contains("add:lines-roles:sky/editor") && !load_client(&fixture, "sky").restrict_access);
 
     let lists = [("who", "selected"), ("lines-groups", "cms"), ("lines-roles", "sky/editor")];
     assert_eq!(edit(&ada, SKY, &lists).await.status, 303);
-    // A client administrator sees no labels of roles, and still keeps them selected.
+    // A search in another field keeps the selected roles.
     let ben = grant_to_ben(&fixture, Role::ClientAdministrator);
     assert_eq!(
         edit(&ben, SKY, &[("kept", "find:lines-groups:")]).await.field_value("lines-roles-picked"),
@@ -109,29 +109,6 @@ async fn access_is_restricted_checked_and_opened_again() {
 
     assert_eq!(edit(&ada, SKY, &[("who", "all")]).await.status, 303);
     assert!(ada.get("/applications/sky?user=ben").await.contains_text("Ben has access"));
-}
-
-#[tokio::test]
-async fn role_holders_are_named_paged_and_revoked() {
-    let fixture = fixture_with_sky();
-    let ada = fixture.browser("ada");
-    make_mira_editor(&ada).await;
-    let list = ada.get("/access/roles").await;
-    assert!(list.contains_text("Sky viewer: editor") && list.contains_text("Mira"));
-    for name in ["editor", "wiki/editor", ""] {
-        assert_eq!(edit(&ada, "/applications/sky/roles", &[("name", name)]).await.status, 400, "{name}");
-    }
-    assert_eq!(assign_editor(&ada, "unknown").await.status, 400);
-    for number in 1..=25 {
-        fixture.create_user(&format!("user{number}"), UserId([number; 16]));
-        assign_editor(&ada, &format!("user{number}")).await;
-    }
-    let first = ada.get("/access/role?name=sky/editor").await;
-    let next = first.elements().into_iter().find(|element| element.get("rel") == Some("next")).unwrap();
-    let next = next.get("href").unwrap();
-    assert!(!first.contains_text("Mira") && ada.get(next).await.contains_text("Mira"));
-    ada.open_and_submit(next, &[]).await;
-    assert!(!ada.get(next).await.contains_text("Mira"));
 }
 
 #[tokio::test]
@@ -174,7 +151,9 @@ async fn client_administrator_learns_nothing_about_other_users() {
     // A UUID could pass for a user's subject, whether it is entered or derived.
     let uuid = UserId([7; 16]).to_string();
     for (name, id) in [("Robot", uuid.as_str()), (uuid.as_str(), "")] {
-        assert_eq!(edit(&ben, NEW, &[("kind", "service"), ("name", name), ("client_id", id)]).await.status, 403);
+        let page = edit(&ben, NEW, &[("kind", "service"), ("name", name), ("client_id", id)]).await;
+        assert!(page.status == 400 && page.contains_text("could be mistaken for a user’s ID"));
+        assert_eq!(ben.get(&format!("/applications/{uuid}")).await.status, 404);
     }
 }
 
@@ -235,7 +214,8 @@ async fn new_client_has_settings_to_paste_and_no_weak_spot() {
     create_client(&fixture, "without-pkce", json!({}));
     let findings = ada.get("/reports/weak?as=csv").await.text;
     assert!(findings.contains("without-pkce") && !findings.contains("etoile-hub"), "{findings}");
-    for (id, error) in [("", "“etoile-hub” is taken"), ("a b", "is not a valid client ID")] {
+    for (id, error) in [("", "“etoile-hub” is taken"), ("a b", "is not a valid client ID"), ("..", "is not a valid")]
+    {
         let other = [fields[0], ("lines-back", "other.example/cb"), ("client_id", id)];
         assert!(edit(&ada, NEW, &other).await.contains_text(error), "{error}");
     }
@@ -251,11 +231,52 @@ async fn id_of_a_deleted_client_is_not_derived_and_inherits_nothing() {
     fixture.grant_profile_consent(MIRA, &id);
     fixture.run_operation(|tx| client::delete(tx, &vo(), &id, &Caller::system()));
     fixture.advance_time(Duration::from_secs(1));
-    for (entered, expected) in [("", "sky-2"), ("sky", "sky")] {
-        edit(&ada, NEW, &[("name", "Sky"), ("lines-back", "sky.example/cb"), ("client_id", entered)]).await;
-        assert_eq!(load_client(&fixture, expected).client_name, "Sky");
-    }
+    let fields = |id| [("name", "Sky"), ("lines-back", "sky.example/cb"), ("client_id", id)];
+    edit(&ada, NEW, &fields("")).await;
+    assert_eq!(load_client(&fixture, "sky-2").client_name, "Sky");
+    let warning = edit(&ada, NEW, &fields("sky")).await;
+    assert!(warning.contains_text("belonged to a deleted application") && ada.get(SKY).await.status == 404);
+    save(&ada, NEW, &warning, &[("id-sky-reused", "true")]).await;
+    assert_eq!(load_client(&fixture, "sky").client_name, "Sky");
     assert_eq!(edit(&ada, "/applications/sky/roles", &[("name", "editor")]).await.status, 303);
     assert!(!ada.get("/applications/sky/claims?user=mira").await.contains_text("editor"));
     assert!(!ada.get(SETTINGS).await.contains_text("Mira") && ada.get(SKY).await.contains_text("Nobody uses it."));
+}
+
+#[tokio::test]
+async fn public_proxy_and_saml_clients_get_their_own_instructions() {
+    let fixture = fixture_with_sky();
+    let ada = fixture.browser("ada");
+    edit(&ada, "/applications/sky/change", &[("lines-forward_auth_origins", "app.example")]).await;
+    edit(&ada, NEW, &[("name", "Tool"), ("kind", "desktop")]).await;
+    edit(&ada, "/applications/new/saml", &[("client_name", "Library"), ("lines-saml_metadata", METADATA)]).await;
+    for (id, texts) in [
+        ("sky", ["only through the reverse proxy", "server_name app.example;", "/forward-auth/caddy/sky?"]),
+        ("tool", ["public client", "device_code=YOUR_DEVICE_CODE", "--oidc-client-id tool"]),
+        ("library", ["signing certificate", "/saml/idp/metadata", "/saml/idp/sso"]),
+    ] {
+        let page = ada.get(&format!("/applications/{id}/integration")).await;
+        for text in texts {
+            assert!(page.contains_text(text), "{id}: {text}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn members_web_client_requires_pkce_until_they_make_it_optional() {
+    let fixture = ConsoleFixture::new();
+    let mira = fixture.browser("mira");
+    edit(&mira, "/account/applications/new", &[("name", "Notes"), ("lines-back", "notes.example/cb")]).await;
+    let id = fixture.read_as_system(|reader| reader.owned_clients(MIRA)).remove(0);
+    let path = format!("/account/applications/own/{id}");
+    assert_eq!(edit(&mira, &path, &[("name", "Notebook")]).await.status, 303);
+    assert!(load_client(&fixture, id.as_str()).requires_pkce());
+    edit(&mira, &path, &[("code_challenge_method", "")]).await;
+    assert!(!load_client(&fixture, id.as_str()).requires_pkce());
+
+    // An administrator's choice is not the owner's to change.
+    fixture.patch_client(id.as_str(), &serde_json::from_value(json!({"code_challenge_method": "S256"})).unwrap());
+    assert!(!mira.get(&path).await.text.contains("code_challenge_method"));
+    post(&mira, &path, &[("was-code_challenge_method", "S256")]).await;
+    assert!(load_client(&fixture, id.as_str()).requires_pkce());
 }

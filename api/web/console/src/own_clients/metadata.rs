@@ -8,7 +8,9 @@ use woad_identity::clients::client::{Client, to_object};
 use woad_identity::realms::realm::Realm;
 use woad_ui::field_change::FieldChange;
 
-use crate::client_form::{CONTACTS, HOME_PAGE, NAME, REDIRECT_URIS, SCOPE, non_empty_lines, parse_urls};
+use crate::client_form::{
+    CONTACTS, HOME_PAGE, NAME, PKCE, REDIRECT_URIS, SCOPE, non_empty_lines, parse_urls, pkce_value,
+};
 
 /// The maximum size of the undo fields, which are carried in a URL.
 const MAX_UNDO_BYTES: usize = 1024;
@@ -45,6 +47,7 @@ impl MetadataChanges {
             (REDIRECT_URIS, client.redirect_uris.join("\n")),
             (SCOPE, client.scope.clone()),
             (HOME_PAGE, client.client_uri.clone()),
+            (PKCE, pkce_value(client).to_owned()),
             (CONTACTS, client.contacts.join("\n")),
         ];
         for (field, current) in fields {
@@ -65,6 +68,7 @@ impl MetadataChanges {
         match field {
             NAME => metadata.client_name = Some(text),
             REDIRECT_URIS => metadata.redirect_uris = Some(parse_urls(&text)),
+            PKCE => metadata.code_challenge_method = Some(text),
             SCOPE => metadata.scope = Some(text),
             HOME_PAGE => metadata.client_uri = Some(parse_urls(&text).join(" ")),
             _ => metadata.contacts = Some(non_empty_lines(&text)),

@@ -1,5 +1,6 @@
 //! Fills [pickers](woad_ui::picker) with labels and search results, and serves `GET /picker` for their script.
 
+mod client_roles;
 mod lookup;
 mod search;
 
@@ -35,7 +36,8 @@ async fn show_matches(services: Services, call: PageCall) -> Result<Response, Pa
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let kind =
         PickerKind::from_name(request.query_param("kind")).ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
-    let found = search::find_matches(&request, kind, request.query_param("search")).await?;
+    let found =
+        search::find_matches(&request, kind, request.query_param("application"), request.query_param("search")).await?;
     Ok(page::render(StatusCode::OK, &MatchList { lang: request.lang(), found }))
 }
 
@@ -47,7 +49,9 @@ pub(crate) async fn populate(request: &AuthenticatedRequest, inputs: &mut [FormI
         let InputKind::Picker(state) = &mut input.kind else { continue };
         let kind = state.kind;
         let mut values: Vec<&str> = split_values(&input.value).collect();
-        if !values.is_empty() {
+        if !state.application.is_empty() {
+            state.labels = client_roles::find(request, &state.application, "").await?;
+        } else if !values.is_empty() {
             state.labels = request.read(|view| lookup::find_labels(request, view, kind, &values)).await?;
         }
         // Typed text is the last value. Unless it is an exact name, it returns to the search field.
@@ -58,7 +62,7 @@ pub(crate) async fn populate(request: &AuthenticatedRequest, inputs: &mut [FormI
         };
         let is_unresolved = |value: &mut &str| submitted.has(&input.id) && !is_known(value);
         if let Some(text) = requested_search(submitted, &input.id).or_else(|| values.pop_if(is_unresolved)) {
-            state.matches = Some(search::find_matches(request, kind, text).await?);
+            state.matches = Some(search::find_matches(request, kind, &state.application, text).await?);
             text.clone_into(&mut state.search);
             input.value = values.join("\n");
         }

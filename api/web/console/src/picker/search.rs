@@ -12,6 +12,7 @@ use woad_ui::error::PageError;
 use woad_ui::input::InputChoice;
 use woad_ui::picker::{PickerKind, PickerMatches};
 
+use super::client_roles;
 use super::lookup::{required_permission, role_label};
 use crate::clients::search::search_clients;
 use crate::groups::visibility::GroupScope;
@@ -26,21 +27,29 @@ const MAX_LOADED: usize = MAX_SHOWN + 1;
 pub(super) async fn find_matches(
     request: &AuthenticatedRequest,
     kind: PickerKind,
+    application: &str,
     text: &str,
 ) -> Result<PickerMatches, PageError> {
+    if kind == PickerKind::Role && !application.is_empty() {
+        return client_roles::find(request, application, text).await.map(keep_first);
+    }
     if !request.read(|view| request.has_permission(view, required_permission(kind))).await? {
         return Ok(PickerMatches::default());
     }
-    let mut items = match kind {
+    let items = match kind {
         PickerKind::User => find_users(request, text).await?,
         PickerKind::Group => find_groups(request, &GroupScope::All, text).await?,
         PickerKind::ManagedGroup => find_groups(request, &GroupScope::managed(request).await?, text).await?,
         PickerKind::Application => find_clients(request, text).await?,
         PickerKind::Role => find_roles(request, text).await?,
     };
+    Ok(keep_first(items))
+}
+
+fn keep_first(mut items: Vec<InputChoice>) -> PickerMatches {
     let has_more = items.len() > MAX_SHOWN;
     items.truncate(MAX_SHOWN);
-    Ok(PickerMatches { items, has_more })
+    PickerMatches { items, has_more }
 }
 
 async fn find_users(request: &AuthenticatedRequest, text: &str) -> Result<Vec<InputChoice>, PageError> {

@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, Marker, MarkerId, Table, TableId, Timestamp};
 
 use super::access_index::{ClientsByAccessGroup, ClientsWithAccessGroup};
 use super::document_status::{DocumentClients, DocumentClientsByRealm, DocumentStatus};
-use super::field_enums::{AssertionAlg, AuthMethod, CertificateName, GrantType, IdTokenAlg};
+use super::field_enums::{AssertionAlg, AuthMethod, CertificateName, CodeChallengeMethod, GrantType, IdTokenAlg};
 use super::forward_auth::{ClientsByOriginHost, ClientsWithOriginHost};
 use super::home_page::ClientsWithHomePage;
 use super::role_audiences::{ClientsByRoleAudience, ClientsWithRoleAudience};
@@ -101,7 +101,7 @@ macro_rules! declare {
             /// The scopes that the client may request, in order, separated by spaces.
             #[prost(string, tag = "13")]
             pub scope: String,
-            /// The required [`super::CodeChallengeMethod`]. Zero corresponds to INDIGO IAM's empty string.
+            /// The required [`CodeChallengeMethod`]. Zero corresponds to INDIGO IAM's empty string.
             #[prost(int32, tag = "23")]
             pub code_challenge_method: i32,
             /// Whether the client registered itself or was registered by a user.
@@ -288,6 +288,13 @@ impl Client {
     #[must_use]
     pub fn can_act_for_itself(&self) -> bool {
         self.allows_grant(GrantType::ClientCredentials) && self.token_endpoint_auth_method != AuthMethod::None.stored()
+    }
+
+    /// Returns whether the client's authorization requests must use PKCE. Those of a public client always must.
+    #[must_use]
+    pub fn requires_pkce(&self) -> bool {
+        let methods = [CodeChallengeMethod::Plain, CodeChallengeMethod::S256].map(CodeChallengeMethod::stored);
+        self.token_endpoint_auth_method == AuthMethod::None.stored() || methods.contains(&self.code_challenge_method)
     }
 }
 

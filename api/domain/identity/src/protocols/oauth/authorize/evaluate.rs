@@ -14,7 +14,7 @@ use crate::authentication::session::LiveSession;
 use crate::authentication::trusted_device;
 use crate::authentication::{backchannel_logout, factor};
 use crate::clients::client::registration::document::FetchedDocument;
-use crate::clients::client::{AuthMethod, Client, Clients, CodeChallengeMethod, GrantType, ResponseType};
+use crate::clients::client::{Client, Clients, GrantType, ResponseType};
 use crate::ids::UserId;
 use crate::realms::realm::{Realm, Realms};
 use crate::tokens::audience::Audience;
@@ -273,10 +273,7 @@ pub(super) fn check_client(
     if request.prompts().has(Prompt::Create) && Prompt::supported_by(realm).all(|prompt| prompt != Prompt::Create) {
         return Ok(Err(invalid_parameter("prompt", "create is not supported, because registration is closed")));
     }
-    let method = row.code_challenge_method;
-    let required = row.auth_method()? == AuthMethod::None
-        || is_custom_scheme(&target.registered_uri)
-        || [CodeChallengeMethod::Plain, CodeChallengeMethod::S256].iter().any(|candidate| candidate.stored() == method);
+    let required = row.requires_pkce() || is_custom_scheme(&target.registered_uri);
     if required && request.code_challenge().is_none() {
         return Ok(Err(AuthorizeError::ChallengeMissing));
     }
