@@ -31,6 +31,8 @@ const TASKS = [
   operations.readReports,
   authentication.signPolicy,
   authentication.resetPassword,
+  setup.enableNotifications,
+  authentication.changeEmailAddress,
   authentication.addAndUsePasskey,
   authentication.addAndUseApp,
   authentication.requireFactorOfGroup,

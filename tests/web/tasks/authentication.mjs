@@ -1,4 +1,4 @@
-// Tasks about passwords, second factors and the acceptable use policy.
+// Tasks about passwords, email addresses, second factors and the acceptable use policy.
 
 import { code, virtualAuthenticator, withholdPasskeySuggestions } from '../authenticators.mjs';
 import { ensure } from '../conversation.mjs';
@@ -38,6 +38,24 @@ export async function resetPassword() {
   ensure(!(await olaf.isSignedIn()), 'the old password still works');
   await olaf.enterPassword('olaf', password);
   await olaf.says('Welcome, Olaf');
+}
+
+export async function changeEmailAddress() {
+  const admin = await administer('Settings', 'User-editable fields');
+  if (!(await admin.field('Email').isChecked())) await admin.tick('Email');
+  await admin.push('Save');
+
+  const ada = await signIn('ada');
+  await ada.menu('Profile');
+  await ada.follow('Change email address');
+  await ada.look('email-change');
+  await ada.type({ 'New email address': 'bohr@example.org' });
+  await ada.push('Send the link');
+  await ada.page.goto(await emailedLink('bohr@example.org', '/account/email/'));
+  await ada.look('email-change-confirm');
+  await ada.push('Use this address');
+  await ada.says('is now bohr@example.org');
+  ada.report('Change one’s email address (and one email)');
 }
 
 export async function addAndUsePasskey() {
@@ -87,11 +105,6 @@ export async function requireFactorOfGroup() {
   await admin.pick('Also require MFA', 'opera');
   await admin.push('Save');
   admin.report('Require a second factor of a group');
-
-  // With notifications on, the first factor needs a link from an email.
-  await admin.follow('Notifications and language');
-  await admin.field('Default email language').selectOption({ label: 'English' });
-  await admin.push('Save');
 
   const eva = await signIn('eva');
   await eva.says('needs a second factor');

@@ -54,3 +54,10 @@ export async function addUsersAndGroups() {
   await admin.pick('User', 'Ben');
   await admin.push('Add a manager');
 }
+
+/** Users can then change their email address, and must open an emailed link before they add a required second factor. */
+export async function enableNotifications() {
+  const admin = await administer('Settings', 'Notifications and language');
+  await admin.field('Default email language').selectOption({ label: 'English' });
+  await admin.push('Save');
+}
