@@ -17,7 +17,7 @@ pub(crate) async fn sign_in_with_new_password(
     password: Zeroizing<String>,
     target: Option<&ReturnTarget>,
 ) -> Response {
-    let result = sign_in(page_request, user_name, password, target.map(ReturnTarget::continuation)).await;
+    let result = sign_in(page_request, user_name, password, target).await;
     let Ok(Ok((token, progress))) = result else { return redirect_after_password_change(user_name, target) };
     record_progress(page_request, &progress);
     redirect_after_login(page_request, &token, &progress, target, str::to_owned).await
