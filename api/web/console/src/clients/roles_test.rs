@@ -100,7 +100,7 @@ async fn client_administrator_picks_among_the_roles_of_one_client() {
     let search = "/picker?kind=role&application=sky&search=EDI";
     let found = ben.get(search).await.text;
     assert!(found.contains("sky/editor") && !found.contains("wiki/editor"), "{found}");
-    assert!(fixture.browser("mira").get(search).await.contains_text("No matches."));
+    assert!(fixture.browser("mira").get(search).await.text.contains("No matches."));
 }
 
 #[tokio::test]
