@@ -103,7 +103,9 @@ async fn invalid_or_denied_link_is_not_created() {
 async fn link_is_flagged_when_its_group_gains_a_role_or_is_to_be_deleted() {
     let fixture = fixture_with_team();
     let browser = fixture.browser("ada");
-    let created = browser.open_and_submit(&format!("{LINKS}?group=team"), &[("name", "Course")]).await;
+    let form = browser.get(&format!("{LINKS}?group=team")).await;
+    let ends = form.field_value("ends");
+    let created = browser.submit_form(LINKS, &form, &[("name", "Course"), ("max-uses", "3"), ("ends", &ends)]).await;
     assert!(created.status == 200 && !created.contains_text("Grants roles"), "{}", created.text);
     let holder = RoleHolder::Group(TEAM);
     fixture.run_operation(|tx| admin_role::grant(tx, &vo(), Role::Auditor, holder, None, &Caller::system()));
