@@ -264,7 +264,7 @@ async fn saving_concurrently_changed_policy_reports_conflict() {
     let clash = ada.submit_form_to(path, &own_page, path, &own_form).await;
     let rule = "Members of atlas may not use storage.read below /theirs.";
     let warning = "Access to a folder above opens the folder that this rule forbids.";
-    assert!(clash.contains_text(&format!("It says now: “{rule} {warning}”")), "{}", clash.text);
+    assert!(clash.contains_text(&format!("It now says: “{rule} {warning}”")), "{}", clash.text);
     assert!(clash.text.contains("storage.read:/own"), "the entered value is preserved");
     let note = clash.field_value("note");
     let own_form = [own_form[0], own_form[1], own_form[2], own_form[3], own_form[4], ("note", note.as_str())];
@@ -296,7 +296,7 @@ async fn explanation_names_deciding_policy() {
         page_text(&ada.get(&explain_url("ben@example.org")).await).contains("Ben (ben) gets all requested scopes.")
     );
     let error = ada.get("/access/why?person=ben&application=rucio&scopes=compute.read").await;
-    assert!(page_text(&error).contains("compute.read: no. The application may not ask for it"));
+    assert!(page_text(&error).contains("compute.read: no. The application may not request it"));
     fixture.set_user_active(BEN, false);
     assert!(page_text(&ada.get(&explain_url("ben")).await).contains("The account is suspended."));
     assert!(ada.get("/access/why?person=ben&application=mover&scopes=").await.contains_text("add:application:rucio"));
