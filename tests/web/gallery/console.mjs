@@ -21,6 +21,7 @@ const WITH_PARAMETERS = [
   '/identity-managers/new?preset=scim',
   '/people?only=expired',
   '/people?only=role',
+  '/people?member-of=staff',
   '/reviews?',
   '/search?search=a',
   '/webhooks/new?kind=scim',
