@@ -214,8 +214,8 @@ async fn new_credentials_need_the_factor_in_a_trusted_browser() {
 #[tokio::test]
 async fn administrator_in_a_trusted_browser_cannot_reset_their_own_factors() {
     let fixture = Fixture::new();
-    fixture.run_operation(|tx| user::grant_authority(tx, &vo(), ALICE, Authority::Administrator, &Caller::system()));
     let (browser, _) = trusted_browser(&fixture).await;
+    fixture.run_operation(|tx| user::grant_authority(tx, &vo(), ALICE, Authority::Administrator, &Caller::system()));
     assert!(!is_asked_for_factor(&browser, "alice").await);
     let hash = TokenHash::from_presented(&browser.jar.borrow()["__Host-woad"]).unwrap();
     let live = fixture.memory_store.with_view(|view| session::validate(view, &vo(), &hash)).unwrap().unwrap();
