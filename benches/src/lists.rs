@@ -77,7 +77,7 @@ impl PopulatedNode {
         send_admin_request(cluster.admin()?, "PATCH", &format!("/v1/realms/{}", cluster.realm.id), &settings).await?;
         let provisioner = Provisioner::register(&cluster).await?;
         let groups = CreatedGroups::default();
-        let target = provisioner.target([cluster.leader()?], &cluster)?;
+        let target = provisioner.target([cluster.leader()?], &cluster)?.with_retries();
         create_users(&target, &provisioner, count).await?;
         groups.create_up_to(&target, count / MEMBERS_PER_GROUP).await?;
         let busy_user_id = CreatedGroups::create_busy_user(&target).await?;
@@ -132,7 +132,7 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
         let small_scenarios = small_node.prepare_scenarios().await?;
         compare::check_all(&small_scenarios).await?;
         let mut large_node = PopulatedNode::new(&dir.join("many"), BASELINE_USERS).await?;
-        let target = large_node.target()?;
+        let target = large_node.target()?.with_retries();
         let start = Instant::now();
         create_users(&target, &large_node.provisioner, count).await?;
         report.add(creation_rate_row(

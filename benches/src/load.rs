@@ -19,9 +19,13 @@ pub(crate) use self::series::RunSeries;
 pub(crate) use self::workloads::{CountedWorkload, MintWorkload, OnceWorkload, RepeatWorkload};
 use crate::harness::http::HttpConnection;
 use crate::harness::{ClientTls, basic_auth_header};
+use crate::report::print_progress;
 
 /// The timeout of a single request.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// The number of times that a target with retries repeats a request, once a second.
+const MAX_RETRIES: usize = 120;
 
 /// The addresses that requests are sent to, and the headers and options that they share.
 #[derive(Clone)]
@@ -29,6 +33,7 @@ pub(crate) struct LoadTarget {
     addresses: Vec<SocketAddr>,
     headers: HeaderMap,
     distinct_sources: bool,
+    retries: usize,
     /// The pause between a response and the connection's next request.
     think_time: Option<Duration>,
     tls: Option<ClientTls>,
@@ -38,8 +43,14 @@ impl LoadTarget {
     /// Creates a target that posts forms to these addresses in rotation, for this host and authenticated as this
     /// client.
     pub(crate) fn for_client(to: Vec<SocketAddr>, host: &str, client: &Client) -> anyhow::Result<Self> {
-        let target =
-            Self { addresses: to, headers: HeaderMap::new(), distinct_sources: false, think_time: None, tls: None };
+        let target = Self {
+            addresses: to,
+            headers: HeaderMap::new(),
+            distinct_sources: false,
+            retries: 0,
+            think_time: None,
+            tls: None,
+        };
         target
             .with_header(HOST, host)?
             .with_header(AUTHORIZATION, &basic_auth_header(client))?
@@ -49,6 +60,11 @@ impl LoadTarget {
     /// Uses TLS if a configuration is given.
     pub(crate) fn with_tls(self, tls: Option<ClientTls>) -> Self {
         Self { tls, ..self }
+    }
+
+    /// Repeats requests that get status 503, so that a brief stall does not abort the creation of a data set.
+    pub(crate) fn with_retries(self) -> Self {
+        Self { retries: MAX_RETRIES, ..self }
     }
 
     /// Adds or replaces a header.
@@ -173,7 +189,15 @@ async fn run_worker(
     while let Some(spec) = workload.next_request(number) {
         let request = target.build_request(&spec)?;
         let start = Instant::now();
-        let response = connection.send(request).await?;
+        let mut response = connection.send(request).await?;
+        for _ in 0..target.retries {
+            if response.status() != StatusCode::SERVICE_UNAVAILABLE {
+                break;
+            }
+            print_progress(&format!("{} responded with 503; retrying", spec.path));
+            tokio::time::sleep(Duration::from_secs(1)).await;
+            response = connection.send(target.build_request(&spec)?).await?;
+        }
         elapsed.push(start.elapsed());
         let body_text = || String::from_utf8_lossy(response.body());
         ensure!(

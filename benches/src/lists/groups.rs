@@ -14,7 +14,7 @@ use crate::scim::list_path;
 pub(crate) const GROUPS_PATH: &str = "/scim/v2/Groups";
 pub(crate) const MEMBERS_PER_GROUP: usize = 100;
 /// The number of groups created concurrently.
-const IN_FLIGHT: usize = 16;
+const IN_FLIGHT: usize = 8;
 /// The number of groups of the user who is in many groups.
 const BUSY_USER_GROUPS: usize = 200;
 
@@ -98,7 +98,8 @@ impl CreatedGroups {
         let posts = (0..BUSY_USER_GROUPS)
             .map(|number| create_group_request(&format!("own-{number}"), std::slice::from_ref(&user)))
             .collect();
-        load::run(target, IN_FLIGHT, &load::OnceWorkload::new(posts, StatusCode::CREATED)).await?;
+        // One at a time, because changes to the same user conflict.
+        load::run(target, 1, &load::OnceWorkload::new(posts, StatusCode::CREATED)).await?;
         Ok(user.as_str().unwrap_or_default().to_owned())
     }
 }
