@@ -23,7 +23,7 @@ export function keyboard(page) {
         const outlined = element.matches('.picker input') ? element.closest('.picker') : element;
         if (element === document.activeElement) return getComputedStyle(outlined).outlineStyle;
         const all = [...document.querySelectorAll('a[href], button, summary, select, textarea, input:not([type=radio])')];
-        const places = all.filter((one) => one.checkVisibility());
+        const places = all.filter((one) => one.checkVisibility({ visibilityProperty: true }));
         const from = places.indexOf(document.activeElement);
         return from < 0 ? 1 : Math.max(1, places.indexOf(element) - from);
       });
