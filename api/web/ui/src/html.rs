@@ -102,7 +102,8 @@ mod tests {
         let rendered = message_with_text(Lang::En, "login-for", "client", "<b>\u{202e}x");
         assert_eq!(rendered.0, "to continue to <bdi dir=\"auto\">&#60;b&#62;\u{202e}x</bdi>");
         let message = message_with_two_texts(Lang::En, "link-text", ("user", "\u{e001}<"), ("organisation", "b"));
-        let start = "The account <bdi dir=\"auto\">\u{e001}&#60;</bdi> at <bdi dir=\"auto\">b</bdi> gets";
+        let start =
+            "Choose a password for the account <bdi dir=\"auto\">\u{e001}&#60;</bdi> at <bdi dir=\"auto\">b</bdi>.";
         assert!(message.0.starts_with(start), "{}", message.0);
     }
 }
