@@ -120,7 +120,11 @@ async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
                 PanelForm::post(request, "set", build_inputs(lang, Some(organisation), sources), "panel-save")
                     .with_hidden("name", id),
             ));
-            parts.push(PanelPart::Buttons(vec![ActionButton::new(lang.text("panel-delete"), "delete", id)]));
+            parts.extend([
+                PanelPart::Heading(lang.text("organisations-delete-title")),
+                PanelPart::Text(lang.text("organisations-delete-text")),
+                PanelPart::Buttons(vec![ActionButton::new(lang.text("panel-delete") + "…", "delete", id)]),
+            ]);
         }
         Panel { title: organisation.name.clone(), back_link: Some((PATH, title)), parts, ..Panel::default() }
     };

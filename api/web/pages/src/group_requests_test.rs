@@ -61,7 +61,7 @@ async fn member_requests_to_join_and_manager_approves() {
     assert!(
         page.contains_text("alice <b>")
             && page.contains_text("<i>I run\nthe shifts</i>")
-            && page.contains_text("1 request waits")
+            && page.contains_text("1 request needs")
     );
     let waiting = checkbox_names(&bob).await;
     let [request] = waiting.as_slice() else { panic!("{waiting:?}") };
@@ -106,7 +106,7 @@ async fn administrator_requests_membership_like_any_user() {
     }
     let page = bob.get(PAGE).await;
     assert!(
-        page.contains_text("2 requests wait") && page.contains_text("alice <b>") && page.contains_text("ada <b>"),
+        page.contains_text("2 requests need") && page.contains_text("alice <b>") && page.contains_text("ada <b>"),
         "{}",
         page.text
     );
