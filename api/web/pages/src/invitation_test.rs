@@ -106,7 +106,7 @@ async fn member_with_another_email_joins_after_inviter_approval() {
         "sign-in returns to the invitation"
     );
     let page = stranger.get(&path).await;
-    assert!(page.contains_text("is asked first"));
+    assert!(page.contains_text("Joining with this account needs approval"));
     let csrf = page.field_value("csrf");
     assert_eq!(stranger.post(&path, &[("csrf", &csrf), ("accept", "true")]).await.location(), path);
     assert!(stranger.get(&path).await.contains_text("You will get an email."));
