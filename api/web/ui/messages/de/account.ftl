@@ -84,7 +84,7 @@ account-password-current = Jetziges Passwort
 account-password-new = Neues Passwort
 account-password-again = Neues Passwort, noch einmal
 account-password-submit = Passwort ändern
-account-password-text = Das meldet Sie überall ab und beendet jedes Token, das Anwendungen in Ihrem Namen haben.
+account-password-text = Eine Passwortänderung meldet Sie überall ab und widerruft alle Ihre Tokens.
 
 account-certificate-ended = Dieses Zertifikat ist abgelaufen. Verknüpfen Sie das erneuerte.
 account-certificate-ends-soon = Dieses Zertifikat endet in { $duration }. Erneuern Sie es und melden Sie sich einmal mit dem neuen an.

@@ -84,7 +84,7 @@ account-password-current = Mot de passe actuel
 account-password-new = Nouveau mot de passe
 account-password-again = Nouveau mot de passe, une seconde fois
 account-password-submit = Changer de mot de passe
-account-password-text = Ce changement vous déconnecte partout et annule tous les jetons que des applications détiennent en votre nom.
+account-password-text = Changer de mot de passe vous déconnecte partout et révoque tous vos jetons.
 
 account-certificate-ended = Ce certificat a expiré. Associez celui qui le remplace.
 account-certificate-ends-soon = Ce certificat expire dans { $duration }. Renouvelez-le, puis connectez-vous une fois avec le nouveau.

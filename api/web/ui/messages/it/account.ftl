@@ -84,7 +84,7 @@ account-password-current = Password attuale
 account-password-new = Nuova password
 account-password-again = Nuova password, una seconda volta
 account-password-submit = Cambia password
-account-password-text = Cambiandola esce da tutte le sessioni e annulla tutti i token che le applicazioni hanno a Suo nome.
+account-password-text = Il cambio della password chiude tutte le sue sessioni e revoca tutti i suoi token.
 
 account-certificate-ended = Questo certificato è scaduto. Colleghi quello rinnovato.
 account-certificate-ends-soon = Questo certificato scade tra { $duration }. Lo rinnovi e acceda una volta con quello nuovo.
