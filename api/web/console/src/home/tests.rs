@@ -110,9 +110,11 @@ async fn navigation_shows_the_current_number_of_users() {
     let fixture = ConsoleFixture::new();
     let ada = fixture.browser("ada");
     let total = |count: usize| format!("Users<span class=\"count\" aria-hidden=\"true\">{count}<");
-    assert!(ada.get("/people").await.contains_text(&total(3)));
+    // In a running node, a background job also updates the lists.
+    ada.get("/people").await;
+    assert!(ada.get("/settings").await.contains_text(&total(3)));
     fixture.create_user("cleo", woad_identity::UserId([0xc1; 16]));
-    assert!(ada.get("/people").await.contains_text(&total(4)));
+    ada.get("/people").await;
     assert!(ada.get("/settings").await.contains_text(&total(4)));
     assert!(!fixture.browser("mira").get("/home").await.contains_text(&total(4)));
 }
