@@ -77,6 +77,7 @@ async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
     let can_manage = request.read(|view| request.has_permission(view, Permission::Administer)).await?;
     let sources = if can_manage { load_source_choices(request).await? } else { Vec::new() };
     let title = lang.text("organisations-title");
+    let mut side_parts = Vec::new();
     let panel = if id.is_empty() {
         let build_row = |organisation: &OrganisationView| {
             vec![
@@ -94,7 +95,7 @@ async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
                 .into_iter()
                 .chain(build_inputs(lang, None, sources))
                 .collect();
-            parts.extend([
+            side_parts.extend([
                 PanelPart::Heading(lang.text("organisations-new")),
                 PanelPart::Form(PanelForm::post(request, "new", form_inputs, "panel-save")),
             ]);
@@ -111,24 +112,30 @@ async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
             .iter()
             .find(|organisation| organisation.id == id)
             .ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
-        let mut parts = vec![PanelPart::Links(vec![(
-            format!("/groups/{id}"),
-            lang.with("organisations-members", "group", organisation.group.as_str()),
-        )])];
+        let row =
+            vec![TableCell::link(&organisation.group, format!("/groups/{id}")), organisation.domains.join(", ").into()];
+        let mut parts = build_table(lang, &["word-group", "organisations-domains"], [row].into_iter());
         if can_manage {
+            parts.push(PanelPart::Heading(lang.text("menu-settings")));
             parts.push(PanelPart::Form(
                 PanelForm::post(request, "set", build_inputs(lang, Some(organisation), sources), "panel-save")
                     .with_hidden("name", id),
             ));
-            parts.extend([
+            side_parts.extend([
                 PanelPart::Heading(lang.text("organisations-delete-title")),
                 PanelPart::Text(lang.text("organisations-delete-text")),
                 PanelPart::Buttons(vec![ActionButton::new(lang.text("panel-delete") + "…", "delete", id)]),
             ]);
         }
-        Panel { title: organisation.name.clone(), back_link: Some((PATH, title)), parts, ..Panel::default() }
+        Panel {
+            title: organisation.name.clone(),
+            notes: vec![lang.with("organisations-members", "group", organisation.group.as_str())],
+            back_link: Some((PATH, title)),
+            parts,
+            ..Panel::default()
+        }
     };
-    Panel { action: PATH.to_owned(), errors, ..panel }.render(request, MenuSection::IdentitySources).await
+    Panel { action: PATH.to_owned(), errors, side_parts, ..panel }.render(request, MenuSection::IdentitySources).await
 }
 
 async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {

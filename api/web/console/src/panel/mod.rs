@@ -1,4 +1,4 @@
-//! A generic page of headings, tables and forms, used for roles, policies, subscriptions, organisations and reports.
+//! A generic page of headings, tables and forms, used for organisations and access reviews.
 
 mod domain;
 mod paging;
@@ -32,13 +32,12 @@ pub(crate) struct Panel {
     pub(crate) title: String,
     /// The URL and label of the parent page.
     pub(crate) back_link: Option<(&'static str, String)>,
-    pub(crate) tabs: Vec<(String, String, bool)>,
     pub(crate) notes: Vec<String>,
-    /// An introductory text and a secret that is shown only once.
-    pub(crate) one_time_secret: Option<(String, String)>,
     /// The URL to which the page's forms are submitted.
     pub(crate) action: String,
     pub(crate) parts: Vec<PanelPart>,
+    /// The parts in a narrow second column.
+    pub(crate) side_parts: Vec<PanelPart>,
     pub(crate) errors: FormErrors,
 }
 
@@ -52,9 +51,13 @@ struct PanelPage {
 }
 
 impl Panel {
-    /// Splits the parts into cards: each heading starts one, and each form ends one.
-    fn cards(&self) -> impl Iterator<Item = &[PanelPart]> {
-        self.parts.chunk_by(|part, next| !matches!(part, PanelPart::Form(_)) && !matches!(next, PanelPart::Heading(_)))
+    /// Returns the cards of each column that has any. Each heading starts a card, and each form ends one.
+    fn columns(&self) -> Vec<Vec<&[PanelPart]>> {
+        let is_same_card = |part: &PanelPart, next: &PanelPart| {
+            !matches!(part, PanelPart::Form(_)) && !matches!(next, PanelPart::Heading(_))
+        };
+        let columns = [&self.parts, &self.side_parts].into_iter().filter(|parts| !parts.is_empty());
+        columns.map(|parts| parts.chunk_by(is_same_card).collect()).collect()
     }
 
     pub(crate) async fn render(
@@ -62,7 +65,7 @@ impl Panel {
         request: &AuthenticatedRequest,
         nav: MenuSection,
     ) -> Result<Response, PageError> {
-        for part in &mut self.parts {
+        for part in self.parts.iter_mut().chain(&mut self.side_parts) {
             if let PanelPart::Form(form) = part {
                 crate::picker::populate(request, &mut form.inputs).await?;
             }

@@ -81,6 +81,7 @@ fn list_panel(request: &AuthenticatedRequest, reviews: &[AccessReviewView], can_
     if reviews.is_empty() {
         parts = vec![PanelPart::Empty(lang.text("reviews-none"))];
     }
+    let mut side_parts = Vec::new();
     if can_manage {
         let inputs = vec![
             required_input(lang, "called", ["column-name", ""], ""),
@@ -90,7 +91,7 @@ fn list_panel(request: &AuthenticatedRequest, reviews: &[AccessReviewView], can_
             required_input(lang, "ends", ["panel-last-day", ""], "").into_date(),
             checkbox_input(lang, "withdraw", ["reviews-revoke-unanswered", ""]),
         ];
-        parts.extend([
+        side_parts.extend([
             PanelPart::Heading(lang.text("reviews-new")),
             PanelPart::Form(PanelForm::post(request, "new", inputs, "reviews-begin")),
         ]);
@@ -101,6 +102,7 @@ fn list_panel(request: &AuthenticatedRequest, reviews: &[AccessReviewView], can_
         back_link,
         notes: vec![lang.text("reviews-intro")],
         parts,
+        side_parts,
         ..Panel::default()
     }
 }
@@ -220,7 +222,9 @@ async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
         rows.sort_by_cached_key(|row| (cell_text(&items, row, "answer"), cell_text(&items, row, "name")));
         items.rows = rows;
         let mut parts = request.read(|view| build_items(view, request, campaign, &items)).await?;
-        parts.extend(build_controls(request, campaign));
+        let (warnings, side_parts): (Vec<_>, Vec<_>) =
+            build_controls(request, campaign).into_iter().partition(|part| matches!(part, PanelPart::Warning(_)));
+        parts.extend(warnings);
         parts.sort_by_key(|part| !matches!(part, PanelPart::Warning(_)));
         let will_revoke = campaign.revokes_unanswered && matches!(campaign.state, "collecting" | "open");
         let notes = [subject_label(lang, campaign), state_label(lang, campaign)]
@@ -232,6 +236,7 @@ async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
             back_link: Some((PATH, lang.text("reviews-title"))),
             notes,
             parts,
+            side_parts,
             ..Panel::default()
         }
     };
