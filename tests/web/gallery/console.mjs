@@ -21,7 +21,6 @@ const WITH_PARAMETERS = [
   '/identity-managers/new?preset=scim',
   '/people?only=expired',
   '/people?only=role',
-  '/people?member-of=staff',
   '/reviews?',
   '/search?search=a',
   '/webhooks/new?kind=scim',
@@ -106,10 +105,15 @@ async function applicationActions() {
   await lookBehindButtons(admin, { 'question-new-secret': 'New secret…' });
   await admin.push('Generate secret');
   await admin.look('console-new-secret');
+  await admin.open('/applications/portal/credentials', 'console-secret-rotation');
+  await admin.open('/applications/portal/roles', 'console-application-with-roles');
 }
 
 async function otherPages() {
-  const { page, open } = await signIn(asked.administrator);
+  const { page, look, open } = await signIn(asked.administrator);
+  await open('/people?member-of=staff', 'console-people-of-group');
+  await page.getByRole('button', { name: /^Actions/ }).first().click();
+  await look('console-people-row-menu');
   await open(`/try?client=${asked.reader.id}`, 'console-try-application');
   await open('/overview/ends', 'console-overview-ends');
   await page.setViewportSize({ width: 360, height: 740 });
