@@ -132,7 +132,7 @@ async fn no_page_lists_all_groups_and_each_is_found_in_one_step() {
         page
     };
     let top = get_page("/groups").await;
-    assert!(top.contains_text("2 groups") && top.contains_text("601 groups"), "{}", top.text);
+    assert!(top.contains_text("2 top-level groups") && top.contains_text("601 groups"), "{}", top.text);
     let level = format!("/groups?below={}", id(1));
     let level_page = get_page(&level).await;
     assert!(

@@ -146,6 +146,11 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     });
     let (layout, ancestors, can_add) = frame.await?;
     let is_search = !tree_query.text.is_empty();
+    let count_key = match tree_query.parent {
+        _ if is_search => "tree-found",
+        None if total != 0 && !tree_query.is_flat() => "tree-top-count",
+        _ => "tree-count",
+    };
     let paging = Pagination::new(lang, call, total).with_sizes(call, rows.len());
     let template = GroupTreePage {
         layout,
@@ -156,7 +161,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         ancestors,
         create_url: can_add.then(|| urls::build("/groups/new", &[("below", request.query_param("below"))])),
         search: tree_query.text.to_owned(),
-        count: lang.format_count(if is_search { "tree-found" } else { "tree-count" }, total),
+        count: lang.format_count(count_key, total),
         rows,
         paging: if total == 0 { paging } else { paging.with_csv(call) },
     };

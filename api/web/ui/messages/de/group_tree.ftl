@@ -4,6 +4,11 @@ tree-below-title = Untergruppen von { $group }
 tree-all = Alle Gruppen
 tree-new = Neue Gruppe
 tree-search = Gruppen suchen
+tree-top-count =
+    { $count ->
+        [one] { $number } Gruppe auf oberster Ebene
+       *[other] { $number } Gruppen auf oberster Ebene
+    }
 tree-count =
     { $count ->
         [0] Hier gibt es noch keine Gruppe.

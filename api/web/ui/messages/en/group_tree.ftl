@@ -4,6 +4,11 @@ tree-below-title = Subgroups of { $group }
 tree-all = All groups
 tree-new = New group
 tree-search = Search groups
+tree-top-count =
+    { $count ->
+        [one] { $number } top-level group
+       *[other] { $number } top-level groups
+    }
 tree-count =
     { $count ->
         [0] There is no group here yet.

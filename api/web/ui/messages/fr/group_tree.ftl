@@ -4,6 +4,11 @@ tree-below-title = Sous-groupes : { $group }
 tree-all = Tous les groupes
 tree-new = Nouveau groupe
 tree-search = Rechercher un groupe
+tree-top-count =
+    { $count ->
+        [one] { $number } groupe de premier niveau
+       *[other] { $number } groupes de premier niveau
+    }
 tree-count =
     { $count ->
         [0] Il n’y a pas encore de groupe ici.

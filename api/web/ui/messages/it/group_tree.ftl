@@ -4,6 +4,11 @@ tree-below-title = Sottogruppi di { $group }
 tree-all = Tutti i gruppi
 tree-new = Nuovo gruppo
 tree-search = Cerca gruppi
+tree-top-count =
+    { $count ->
+        [one] { $number } gruppo di primo livello
+       *[other] { $number } gruppi di primo livello
+    }
 tree-count =
     { $count ->
         [0] Non ci sono ancora gruppi.
