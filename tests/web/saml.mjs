@@ -34,7 +34,6 @@ async function connect() {
   for (const fold of await main.locator('summary').all()) await fold.click();
   await page.locator('#lines-certificate').fill(asked.authority);
   await page.locator('#groups_from').fill('isMemberOf');
-  await page.locator('#newcomers').selectOption('create');
   await press('button', 'Test and save');
   await ours(/^\/identity-managers\/lab$/);
   while (!(await main.innerText()).includes('Last change')) await page.reload();
@@ -42,6 +41,24 @@ async function connect() {
   writeFileSync(`${asked.simplesamlphp.folder}/sp.xml`, await (await page.request.get(at('/saml/metadata/lab'))).text());
   await page.goto(at('/identity-managers/fed'));
   await look('federation');
+}
+
+/** By default, a user without an account is only welcomed. The administrator then has accounts created instead. */
+async function admitNewUsers() {
+  const administrator = await page.context().cookies();
+  await page.context().clearCookies();
+  await page.goto(at('/login'));
+  await idps.mira.choose();
+  await idps.mira.prove();
+  await ours(/^\/login\/welcome$/);
+  await look('welcome');
+  await page.context().clearCookies();
+  await page.context().addCookies(administrator);
+  await page.goto(at('/identity-managers/lab/change'));
+  await page.evaluate("for (const section of document.querySelectorAll('details')) section.open = true");
+  await page.locator('#newcomers').selectOption('create');
+  await press('button', 'Test and save');
+  await ours(/^\/identity-managers\/lab$/);
 }
 
 const idps = {
@@ -73,7 +90,10 @@ const idps = {
   },
 };
 
-if (asked.is_first) await connect();
+if (asked.is_first) {
+  await connect();
+  await admitNewUsers();
+}
 const codes = {};
 for (const [name, idp] of Object.entries(idps)) {
   await page.context().clearCookies();
