@@ -212,7 +212,7 @@ async fn new_credentials_need_the_factor_in_a_trusted_browser() {
 }
 
 #[tokio::test]
-async fn administrator_in_a_trusted_browser_cannot_reset_their_own_factors() {
+async fn administrator_in_a_trusted_browser_cannot_change_their_own_factors_or_email_address() {
     let fixture = Fixture::new();
     let (browser, _) = trusted_browser(&fixture).await;
     fixture.run_operation(|tx| user::grant_authority(tx, &vo(), ALICE, Authority::Administrator, &Caller::system()));
@@ -222,4 +222,23 @@ async fn administrator_in_a_trusted_browser_cannot_reset_their_own_factors() {
     let caller = Caller::session(&live, None, "test");
     let denied = fixture.memory_store.run(|tx| factor::reset(tx, &vo(), ALICE, &caller));
     assert!(format!("{denied:?}").contains("StepUpRequired"), "{denied:?}");
+    let path = format!("/people/{ALICE}/profile");
+    assert!(leads_to_factor(&browser, &path).await);
+    let csrf = browser.get(DEVICES_PATH).await.field_value("csrf");
+    let fields = [("csrf", csrf.as_str()), ("email", "other@example.org"), ("was-email", "alice@example.org")];
+    let response = browser.post(&path, &fields).await;
+    assert!(response.location().starts_with("/login/step-up"), "{}", response.text);
+}
+
+#[tokio::test]
+async fn scopes_that_change_accounts_ask_in_a_trusted_browser() {
+    let fixture = Fixture::new();
+    let (browser, _) = trusted_browser(&fixture).await;
+    assert!(!is_asked_for_factor(&browser, "alice").await);
+    let scopes = "iam:self.write scim:write iam:admin.write";
+    fixture.patch_client("rp", &ClientPatch { scope: Some(format!("openid {scopes}")), ..ClientPatch::default() });
+    assert_eq!(browser.get(&consent_path(&fixture, &[("scope", "openid")])).await.status, 200);
+    for scope in scopes.split(' ') {
+        assert!(leads_to_factor(&browser, &consent_path(&fixture, &[("scope", scope)])).await, "{scope}");
+    }
 }

@@ -100,7 +100,7 @@ pub use step_up::{
     FormStage, RECENT_SIGN_IN, authorize_new_credential, can_add_credential, deny_skipped_factor, has_recent_login,
     needs_step_up,
 };
-pub(crate) use step_up::{privileges_need_factor, require_strength};
+pub(crate) use step_up::{privileges_need_factor, require_strength, scopes_need_skipped_factor};
 
 use crate::events::event;
 use crate::ids::RealmId;

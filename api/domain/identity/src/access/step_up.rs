@@ -12,6 +12,8 @@ use crate::authentication::session::{self, LiveSession, RECENT_SIGN_IN_MS};
 use crate::ids::{RealmId, UserId};
 use crate::mutant::Mutant;
 use crate::realms::realm;
+use crate::tokens::scope::ScopeList;
+use crate::tokens::scope::system::ScopePrivilege;
 use crate::users::user::Users;
 
 /// The missing permission that a denial reports if the user signed in too long ago.
@@ -86,6 +88,18 @@ pub fn deny_skipped_factor(read: &impl Read, realm: &RealmId, caller: &Caller, u
         return Err(AbortError::denied(PermissionDenial::StepUpRequired));
     }
     Ok(())
+}
+
+/// Whether a session must present the factor that it skipped before it grants these scopes. A token that can change
+/// accounts would otherwise bypass [`deny_skipped_factor`].
+pub(crate) fn scopes_need_skipped_factor(session: &LiveSession, scopes: &ScopeList) -> bool {
+    session.has_skipped_factor()
+        && scopes.iter().any(|scope| {
+            matches!(
+                ScopePrivilege::from_scope(scope.as_str()),
+                ScopePrivilege::OwnAccount | ScopePrivilege::RealmWrite
+            )
+        })
 }
 
 /// Whether the form that adds a credential is being shown or submitted.

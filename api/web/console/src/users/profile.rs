@@ -22,7 +22,7 @@ use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputKind};
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
-use woad_ui::page;
+use woad_ui::{login_redirect, page};
 
 use super::detail::{href, load_user, user_label};
 use crate::path::IdPath;
@@ -283,6 +283,9 @@ pub(super) async fn show(
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let user = load_user(&request, &path).await?;
     request.read(|view| request.authorize_read(view, Permission::UpdateUser(user.id())).map(|_| ())).await?;
+    if user.id() == request.user_id() {
+        login_redirect::ask_for_skipped_factor(&request.page, &request.session).await?;
+    }
     render(&request, &user, FormErrors::empty()).await
 }
 

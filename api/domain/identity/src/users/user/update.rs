@@ -90,6 +90,9 @@ pub fn update(
     if let Err(invalid) = patch.apply(&mut row, provenance) {
         return fail(invalid.into());
     }
+    if row.emails != stored.row.emails {
+        access::deny_skipped_factor(tx, &realm.key, caller, id)?;
+    }
     // A service account is exempt from the AUP and from some MFA rules.
     if row.service_account && !stored.row.service_account && caller.user_id() == Some(id) {
         access::authorize(tx, &realm.key, caller, Permission::Administer)?;

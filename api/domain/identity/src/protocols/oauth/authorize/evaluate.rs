@@ -319,8 +319,10 @@ pub(crate) fn check_admission(
     )? {
         return Ok(Err(denial.into()));
     }
+    let scopes = request.scopes().filter(|scopes| !scopes.is_empty()).map_or_else(|| client.row.scopes(), Ok)?;
     if !session.has_second_factor()
         && ((request.prefers_second_factor() && factor::is_available(read))
+            || access::scopes_need_skipped_factor(session, &scopes)
             || needs_second_factor(read, realm, client, user, &request.audience(), &session.record().trusted_device)?)
     {
         return Ok(Err(AuthorizeError::SecondFactorRequired));
