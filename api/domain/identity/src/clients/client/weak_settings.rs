@@ -45,10 +45,7 @@ impl Client {
         Ok([
             ("password-grant", self.allows_grant(GrantType::Password)),
             // Public clients always require PKCE.
-            (
-                "no-pkce",
-                has_secret && self.allows_grant(GrantType::AuthorizationCode) && self.code_challenge_method == 0,
-            ),
+            ("no-pkce", has_secret && self.allows_grant(GrantType::AuthorizationCode) && !self.requires_pkce()),
             ("plain-http", self.redirect_uris.iter().any(|uri| is_plain_http(uri))),
             ("power-by-secret", has_secret && is_privileged && is_service),
             ("all-roles", has_users && self.has_all_role_audiences()),
@@ -64,5 +61,26 @@ impl Client {
             || self.scope.split_whitespace().any(|scope| scope == JwtProfile::Wlcg.name())
             || !self.role_audiences.is_empty()
             || !self.access_roles.is_empty()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::{AuthMethod, CodeChallengeMethod};
+    use super::*;
+
+    #[test]
+    fn optional_pkce_is_a_weakness_however_it_is_stored() {
+        for (method, is_weak) in
+            [(0, true), (CodeChallengeMethod::None.stored(), true), (CodeChallengeMethod::S256.stored(), false)]
+        {
+            let client = Client {
+                token_endpoint_auth_method: AuthMethod::ClientSecretBasic.stored(),
+                grant_types: vec![GrantType::AuthorizationCode.stored()],
+                code_challenge_method: method,
+                ..Client::default()
+            };
+            assert!(client.check_weak_settings().unwrap().contains(&("no-pkce", is_weak)), "{method}");
+        }
     }
 }
