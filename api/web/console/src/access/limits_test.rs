@@ -26,7 +26,7 @@ async fn pages_stay_small_with_long_policies_and_many_scopes() {
 async fn exchange_policy_shows_all_scopes_of_a_pasted_list() {
     let fixture = ConsoleFixture::new();
     let ada = fixture.browser("ada");
-    let fields = [("rule", "PERMIT"), ("lines-scopes", "a, b; c d\r\ne f,g seventh")];
+    let fields = [("rule", "PERMIT"), ("lines-scopes", "a, b; c d,\r\ne f,g seventh")];
     assert_eq!(ada.open_and_submit("/access/exchange/new", &fields).await.status, 303);
     assert!(ada.get("/access/exchange/1").await.contains_text("seventh"));
     assert!(ada.get("/access/exchange?search=seventh").await.contains_text("and 2 more"));

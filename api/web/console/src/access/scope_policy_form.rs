@@ -129,9 +129,9 @@ pub(super) fn parse_scopes(form: &Form, matching: MatchingPolicy) -> Option<Vec<
     let scopes: Vec<String> = if matching == MatchingPolicy::Regexp {
         lines.map(str::to_owned).collect()
     } else {
-        // A scope may contain a comma or a semicolon, so these separate scopes only before a space.
-        let parts = lines.flat_map(|line| line.split(", ")).flat_map(|part| part.split("; "));
-        parts.flat_map(str::split_whitespace).map(str::to_owned).collect()
+        // A scope may contain a comma or a semicolon, so these separate scopes only at the end of a word.
+        let words = lines.flat_map(str::split_whitespace).map(|word| word.trim_end_matches([',', ';']));
+        words.filter(|word| !word.is_empty()).map(str::to_owned).collect()
     };
     (!scopes.is_empty()).then_some(scopes)
 }
