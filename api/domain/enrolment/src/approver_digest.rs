@@ -290,6 +290,15 @@ mod tests {
                 group::add_member(tx, &vo(), id, staff, period, Provenance::Administrator, &system)
             });
         }
+        // These members sort first, and their memberships have not started.
+        let much_later = Some(MembershipPeriod { starts_ms: 2 * tomorrow, expires_ms: 0 });
+        for number in 1..=20_u128 {
+            let (id, name) = (UserId(number.to_be_bytes()), format!("future{number}"));
+            fixture.insert_user(id, &name, &name, None);
+            fixture.run_operation(|tx| {
+                group::add_member(tx, &vo(), id, staff, much_later, Provenance::Administrator, &system)
+            });
+        }
         for (holder, expiry) in [(RoleHolder::User(cem), Some(tomorrow)), (RoleHolder::Group(staff), None)] {
             fixture.run_operation(|tx| admin_role::grant(tx, &vo(), Role::Administrator, holder, expiry, &system));
         }

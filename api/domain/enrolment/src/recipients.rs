@@ -1,6 +1,6 @@
 //! Determines the recipients of emails to approvers and administrators.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use raft_store_core::backfill::{self, IndexBackfill};
 use raft_store_core::{AbortError, Index as _, Read, StoredRecord, View};
@@ -15,6 +15,8 @@ use crate::email::EmailRecipient;
 /// The maximum number of members who are asked because their group holds the role. With more, each would leave the
 /// decision to the others.
 const MAX_APPROVERS_PER_GROUP: usize = 20;
+/// The maximum number of members of such a group who are examined to find them.
+const MAX_EXAMINED_MEMBERS: usize = 500;
 
 fn has_role(view: &View<'_>, account: &StoredRecord<Users>, role: Role) -> Result<bool, AbortError> {
     Ok(unchecked::role::list_for_user(view, account.realm_id(), account)?.iter().any(|held| held.role == role))
@@ -27,27 +29,26 @@ pub(crate) fn resolve_holders(
     role: Role,
     holders: Vec<RoleHolder>,
 ) -> Result<Vec<StoredRecord<Users>>, AbortError> {
-    let mut user_ids: BTreeSet<UserId> = BTreeSet::new();
-    for holder in holders {
-        match holder {
-            RoleHolder::User(id) => drop(user_ids.insert(id)),
-            RoleHolder::Group(id) => {
-                let members = group::list_members(view, realm, id, None, MAX_APPROVERS_PER_GROUP)?;
-                user_ids.extend(members.into_iter().map(|member| member.user_id()));
-            }
-        }
-    }
-    let mut users = Vec::new();
-    for id in user_ids {
+    let load_active = |id: UserId| -> Result<Option<StoredRecord<Users>>, AbortError> {
+        let Some(account) = user::get(view, realm, id)? else { return Ok(None) };
         // A membership may not have started yet.
-        if let Some(account) = user::get(view, realm, id)?
-            && user::is_active(&account.row, view.now())
-            && has_role(view, &account, role)?
-        {
-            users.push(account);
+        Ok((user::is_active(&account.row, view.now()) && has_role(view, &account, role)?).then_some(account))
+    };
+    let mut users = BTreeMap::new();
+    for holder in holders {
+        let ids = match holder {
+            RoleHolder::User(id) => vec![id],
+            RoleHolder::Group(id) => group::list_members(view, realm, id, None, MAX_EXAMINED_MEMBERS)?
+                .into_iter()
+                .map(|member| member.user_id())
+                .collect(),
+        };
+        for account in ids.into_iter().filter_map(|id| load_active(id).transpose()).take(MAX_APPROVERS_PER_GROUP) {
+            let account = account?;
+            users.insert(account.id(), account);
         }
     }
-    Ok(users)
+    Ok(users.into_values().collect())
 }
 
 /// Lists the administrators to notify, whether their role is permanent, temporary or held through a group. Until an
