@@ -127,13 +127,7 @@ async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
                 PanelPart::Buttons(vec![ActionButton::new(lang.text("panel-delete") + "…", "delete", id)]),
             ]);
         }
-        Panel {
-            title: organisation.name.clone(),
-            notes: vec![lang.with("organisations-members", "group", organisation.group.as_str())],
-            back_link: Some((PATH, title)),
-            parts,
-            ..Panel::default()
-        }
+        Panel { title: organisation.name.clone(), back_link: Some((PATH, title)), parts, ..Panel::default() }
     };
     Panel { action: PATH.to_owned(), errors, side_parts, ..panel }.render(request, MenuSection::IdentitySources).await
 }

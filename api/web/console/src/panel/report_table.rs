@@ -23,6 +23,8 @@ use super::parts::TableCell;
 const TIMEOUT: Duration = Duration::from_secs(50);
 /// The maximum number of rows held in memory for a page or a download.
 const MAX_ROWS: usize = 500_000;
+/// The number of steps, about 10,000 records, after which a page ends even if it is not full.
+const MAX_PAGE_STEPS: usize = 400;
 
 /// The columns that pages show, each with its message key. IDs and codes appear only in downloads.
 const COLUMNS: &[(&str, &str)] = &[
@@ -92,9 +94,14 @@ async fn run_steps(
     mut report: RunningReport,
     page_size: Option<usize>,
 ) -> Result<Result<ReportTable, DomainError>, PageError> {
+    let mut steps = 0;
+    let mut next_row_limit = move || {
+        steps += 1;
+        page_size.map_or(MAX_ROWS, |size| if steps < MAX_PAGE_STEPS { size } else { 0 })
+    };
     let store_request = request.page.call.context.store_request();
     match run_in_steps(&request.page.services.store, &store_request, TIMEOUT, |view| {
-        Ok(report.step(view, page_size.unwrap_or(MAX_ROWS))?)
+        Ok(report.step(view, next_row_limit())?)
     })
     .await
     {
@@ -113,7 +120,7 @@ pub(crate) async fn run_report(
     run_report_page(request, name, parameters, None).await
 }
 
-/// Like [`run_report`]. With a page size, it stops at the first cursor after that many rows.
+/// Like [`run_report`]. With a page size, it stops at the first cursor after that many rows or [`MAX_PAGE_STEPS`].
 pub(crate) async fn run_report_page(
     request: &AuthenticatedRequest,
     name: &str,

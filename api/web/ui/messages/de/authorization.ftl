@@ -67,7 +67,6 @@ organisations-domains = E-Mail-Domains
 organisations-domains-hint = Eine pro Zeile, etwa example.org.
 organisations-manager = Identitätsquelle
 organisations-manager-hint = Benutzer aus dieser Quelle treten der Gruppe bei.
-organisations-members = Mitglieder von { $group } anzeigen
 organisations-delete-title = Diese Organisation löschen?
 organisations-delete-text = Ihre Identitätsquelle wird deaktiviert. Die Gruppe und alle Konten bleiben erhalten.
 organisations-stranded = Personen, die sich dann nicht mehr anmelden könnten: { $total }

@@ -67,7 +67,6 @@ organisations-domains = Email domains
 organisations-domains-hint = One per line, such as example.org.
 organisations-manager = Identity source
 organisations-manager-hint = Users from this source join the group.
-organisations-members = View the members of { $group }
 organisations-delete-title = Delete this organisation?
 organisations-delete-text = Its identity source is disabled. The group and all accounts are kept.
 organisations-stranded = People who would have no way left to sign in: { $total }

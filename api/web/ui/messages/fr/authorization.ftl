@@ -67,7 +67,6 @@ organisations-domains = Domaines de messagerie
 organisations-domains-hint = Un par ligne, comme example.org.
 organisations-manager = Source d’identité
 organisations-manager-hint = Les utilisateurs de cette source rejoignent le groupe.
-organisations-members = Voir les membres de { $group }
 organisations-delete-title = Supprimer cette organisation ?
 organisations-delete-text = Sa source d’identité est désactivée. Le groupe et tous les comptes sont conservés.
 organisations-stranded = Personnes qui ne pourraient plus se connecter : { $total }

@@ -67,7 +67,6 @@ organisations-domains = Domini di posta
 organisations-domains-hint = Uno per riga, come example.org.
 organisations-manager = Fonte di identità
 organisations-manager-hint = Gli utenti di questa fonte entrano nel gruppo.
-organisations-members = Mostra i membri di { $group }
 organisations-delete-title = Eliminare questa organizzazione?
 organisations-delete-text = La sua fonte di identità viene disattivata. Il gruppo e tutti gli account restano.
 organisations-stranded = Persone che non potrebbero più accedere: { $total }
