@@ -227,7 +227,7 @@ async fn administrator_in_a_trusted_browser_cannot_change_their_own_factors_or_e
     let csrf = browser.get(DEVICES_PATH).await.field_value("csrf");
     let fields = [("csrf", csrf.as_str()), ("email", "other@example.org"), ("was-email", "alice@example.org")];
     let response = browser.post(&path, &fields).await;
-    assert!(response.location().starts_with("/login/step-up"), "{}", response.text);
+    assert!(response.status == 403 && response.contains_text("A second factor is needed"), "{}", response.text);
 }
 
 #[tokio::test]
