@@ -38,6 +38,7 @@ pub mod registration;
 pub mod report;
 pub mod role;
 pub mod scope;
+pub mod scope_list;
 pub mod scope_policy;
 mod secret;
 pub mod settings;

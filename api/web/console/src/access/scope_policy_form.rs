@@ -1,5 +1,6 @@
 //! The form for a scope policy.
 
+use woad_admin_api::scope_list::has_separating_comma;
 use woad_http::Form;
 use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
@@ -122,6 +123,15 @@ pub(super) fn build_inputs(lang: Lang, form: &Form, stored: Option<(&PolicyField
     [rule_input(lang, fields.rule), selected].map(refill).into_iter().chain(subjects).chain(details).collect()
 }
 
+/// Splits a line into scopes. A scope may contain a comma or a semicolon, so not every one is a separator.
+fn split_line(line: &str) -> Vec<&str> {
+    let words = line.split_whitespace().map(|word| word.trim_end_matches([',', ';']));
+    let parts = words.flat_map(|word| if has_separating_comma(word) { word.split(',').collect() } else { vec![word] });
+    let scopes: Vec<&str> = parts.filter(|part| !part.is_empty()).collect();
+    // A line of only separators must not yield an empty list, which means all scopes.
+    if scopes.is_empty() { vec![line] } else { scopes }
+}
+
 /// Parses the submitted scopes, separated by line breaks or spaces. Patterns may contain spaces and are split by line
 /// only. `None` means all scopes.
 pub(super) fn parse_scopes(form: &Form, matching: MatchingPolicy) -> Option<Vec<String>> {
@@ -129,9 +139,7 @@ pub(super) fn parse_scopes(form: &Form, matching: MatchingPolicy) -> Option<Vec<
     let scopes: Vec<String> = if matching == MatchingPolicy::Regexp {
         lines.map(str::to_owned).collect()
     } else {
-        // A scope may contain a comma or a semicolon, so these separate scopes only at the end of a word.
-        let words = lines.flat_map(str::split_whitespace).map(|word| word.trim_end_matches([',', ';']));
-        words.filter(|word| !word.is_empty()).map(str::to_owned).collect()
+        lines.flat_map(split_line).map(str::to_owned).collect()
     };
     (!scopes.is_empty()).then_some(scopes)
 }
@@ -232,4 +240,15 @@ pub(super) fn to_form_errors(lang: Lang, fields: &PolicyFields, error: &CreatePo
         }
     };
     FormErrors::single(field, lang.text(key))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::split_line;
+
+    #[test]
+    fn only_separating_commas_split_a_line() {
+        assert_eq!(split_line("openid,profile storage.read:/a,b,"), ["openid", "profile", "storage.read:/a,b"]);
+        assert_eq!(split_line(","), [","]);
+    }
 }
