@@ -29,7 +29,7 @@ async function open(name) {
 
 async function signIn() {
   await page.goto(new URL('/login', asked.issuer).href);
-  await type('User name', asked.user);
+  await type('Username', asked.user);
   await type('Password', asked.password);
   await enter();
   ensure(new URL(page.url()).pathname === '/overview', `not signed in: ${await here()}`);

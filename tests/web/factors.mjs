@@ -25,7 +25,7 @@ async function startNewSession() {
 async function withPassword(cookies = []) {
   await startNewSession();
   await page.context().addCookies(cookies);
-  await keys.type('User name', asked.user);
+  await keys.type('Username', asked.user);
   await keys.type('Password', asked.password);
   await keys.enter();
 }

@@ -19,7 +19,7 @@ for (const user of asked.users) {
 
   async function signIn(password) {
     await open('/account/security');
-    await fill('User name', user.name);
+    await fill('Username', user.name);
     await fill('Password', password);
     await submit();
     ensure(new URL(page.url()).pathname === '/account/security', `${user.name} is not signed in: ${await here()}`);
@@ -59,7 +59,7 @@ for (const user of asked.users) {
     await open('/settings/second-factor');
     await page.getByRole('radio', { name: /^Administrators/ }).check();
     await click('button', 'Save');
-    await shows('Required for realm, user and client administrators.');
+    await shows('Required for those who administer the organisation, its users or its applications.');
   }
   await page.context().close();
 }

@@ -15,7 +15,7 @@ const COMMANDS: &str = "\
     client update portal --name|Data portal*|--description|Measurements and maps*
     app-role create portal/editor --description|Corrects measurements*
     app-role grant portal/editor --user mira
-    scope create river.write --description|Record measurements*
+    scope create river.write --description|record measurements*
     policy create --rule deny --scope river.write --user mira --description|Training pending*
     invitation create una@example.org --group river --name|Una Berg*
     source create hr --preset scim --name|Staff register*

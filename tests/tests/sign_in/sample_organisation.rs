@@ -128,7 +128,7 @@ impl Organisation {
             ClientType::Confidential,
         );
         cluster.register_secret(&portal.client.secret);
-        create("scopes", json!({"scope": "river.read", "description": "Read what the river did"})).await?;
+        create("scopes", json!({"scope": "river.read", "description": "read what the river did"})).await?;
         let policy = json!({"rule": "DENY", "group": "river", "scopes": ["river.read"], "description": "Not yet"});
         create("scope-policies", policy).await?;
         create("exchange-policies", json!({"from": "portal", "description": "Jobs for the portal"})).await?;

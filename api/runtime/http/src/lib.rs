@@ -40,6 +40,7 @@ pub mod operation;
 mod optional_auth;
 mod pacing;
 pub mod page;
+mod page_size;
 pub mod password_pool;
 pub mod path;
 mod permission_check;

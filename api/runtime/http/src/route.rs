@@ -17,6 +17,7 @@ use raft_store_core::store::BoxFuture;
 use crate::cors::{add_cors_headers, preflight_response};
 use crate::error::{ErrorFormat, HttpRequestError};
 use crate::incoming::{IncomingRequest, Rejection};
+use crate::page_size::serve_within_limit;
 
 /// The kind of requirement that a route has, for listings and tests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -112,6 +113,21 @@ impl<S: Clone + Send + Sync + 'static> Route<S> {
     pub const fn with_cors(mut self) -> Self {
         self.cors = true;
         self
+    }
+
+    /// Makes a `GET` route serve a page of 100 KiB or more again with [fewer rows](crate::page::PageCall::fit_rows).
+    /// Routes for other methods are returned unchanged, because their handlers must not run twice.
+    #[must_use]
+    pub fn with_size_limit(self) -> Self {
+        if self.method != Method::GET {
+            return self;
+        }
+        let unlimited = self.handler;
+        let handler: BoxedHandler<S> = Arc::new(move |state: S, request| {
+            let unlimited = Arc::clone(&unlimited);
+            Box::pin(serve_within_limit(request, move |attempt| unlimited(state.clone(), attempt)))
+        });
+        Self { handler, ..self }
     }
 }
 

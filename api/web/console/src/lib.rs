@@ -15,22 +15,24 @@ mod home;
 mod identity_sources;
 mod organisations;
 mod own_clients;
-mod page_limit;
 mod panel;
 mod path;
 mod picker;
 mod references;
 mod reports;
 mod requests;
+mod scope_input;
 mod search;
 mod settings;
 mod token_preview;
 mod users;
 
 #[cfg(test)]
+mod page_size_test;
+#[cfg(test)]
 mod testing;
 
-use woad_http::{ErrorFormat, Routes, Services};
+use woad_http::{ErrorFormat, Route, Routes, Services};
 
 /// Returns all routes, each with its access requirement.
 #[must_use]
@@ -55,5 +57,5 @@ pub fn routes() -> Routes<Services> {
         settings::routes(),
         token_preview::routes(),
     ];
-    route_sets.into_iter().flatten().fold(Routes::new(ErrorFormat::OAuth), Routes::with)
+    route_sets.into_iter().flatten().map(Route::with_size_limit).fold(Routes::new(ErrorFormat::OAuth), Routes::with)
 }

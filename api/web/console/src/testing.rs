@@ -9,7 +9,7 @@ use woad_http::{ErrorFormat, Metrics, RejectionResponder, Services, middleware};
 use woad_identity::users::user::{self, Authority};
 use woad_identity::{Caller, UserId};
 pub(crate) use woad_test_realm::{Browser, PageExt, TestResponse, vo};
-use woad_test_realm::{TestRealm, cheap_password_hash};
+use woad_test_realm::{TestRealm, cheap_password_hash, markup};
 use woad_ui::error::DefaultPageRenderer;
 
 /// An in-memory realm and the console's router.
@@ -65,4 +65,54 @@ impl ConsoleFixture {
     pub(crate) fn browser(&self, name: &str) -> Browser<'_> {
         Browser::signed_in(&self.router, &self.realm.sign_in_user(name))
     }
+}
+
+/// Returns the fields that a browser submits for a page's form when the user changes nothing.
+fn default_form_fields(page: &TestResponse) -> Vec<(String, String)> {
+    let elements = page.elements();
+    let is_sent = |element: &&markup::HtmlElement| match element.get("type") {
+        Some("submit") => false,
+        Some("checkbox" | "radio") => element.get("checked").is_some(),
+        _ => !["search", "find"].contains(&element.get("name").unwrap_or_default()),
+    };
+    let mut inputs = elements.iter().filter(|element| element.name == "input").filter(is_sent);
+    let mut fields: Vec<(String, String)> = Vec::new();
+    for input in inputs.by_ref() {
+        let name = input.get("name").unwrap();
+        let value = input.get("value").unwrap_or_default();
+        // The menu's forms carry the same CSRF token.
+        if !fields.iter().any(|(known, _)| known == name) {
+            fields.push((name.to_owned(), value.to_owned()));
+        }
+    }
+    for (start, end) in [("<textarea id=\"", "</textarea>"), ("<select id=\"", "</select>")] {
+        for part in page.text.split(start).skip(1) {
+            let (name, rest) = part.split_once('"').unwrap();
+            let body = rest.split_once(end).unwrap().0;
+            let value = match end {
+                "</textarea>" => body.split_once('>').unwrap().1,
+                _ => body
+                    .split("<option value=\"")
+                    .find(|option| option.contains("\" selected>"))
+                    .map_or("", |option| option.split('"').next().unwrap()),
+            };
+            fields.push((name.to_owned(), markup::unescape(value)));
+        }
+    }
+    fields
+}
+
+/// Submits a page's form unchanged, except for the fields in `changes`.
+pub(crate) async fn save(
+    browser: &Browser<'_>,
+    path: &str,
+    page: &TestResponse,
+    changes: &[(&str, &str)],
+) -> TestResponse {
+    let unchanged =
+        default_form_fields(page).into_iter().filter(|(name, _)| !changes.iter().any(|(known, _)| known == name));
+    let unchanged: Vec<(String, String)> = unchanged.collect();
+    let unchanged = unchanged.iter().map(|(name, value)| (name.as_str(), value.as_str()));
+    let all_fields: Vec<(&str, &str)> = unchanged.chain(changes.iter().copied()).collect();
+    browser.post(path.split('?').next().unwrap(), &all_fields).await
 }

@@ -91,7 +91,7 @@ async fn password_change_terminates_all_sessions() {
         (password_fields(PASSWORD, NEW_PASSWORD, "another sentence"), 400, "The new passwords do not match."),
         (password_fields(PASSWORD, "short", "short"), 400, "it needs at least 8 characters."),
         (password_fields(PASSWORD, "password123", "password123"), 400, "password is too common"),
-        (password_fields(PASSWORD, "alice123456", "alice123456"), 400, "too close to your user name"),
+        (password_fields(PASSWORD, "alice123456", "alice123456"), 400, "too close to your username"),
         (password_fields("wrong horse battery", NEW_PASSWORD, NEW_PASSWORD), 403, "The current password is incorrect."),
     ] {
         let response = first.post("/account/password", &fields).await;

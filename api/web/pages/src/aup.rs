@@ -4,7 +4,7 @@
 
 use askama::Template;
 use askama::filters::Safe;
-use axum::response::Response;
+use axum::response::{IntoResponse as _, Response};
 use http::StatusCode;
 use raft_store_core::{AbortError, Freshness, Read, Timestamp, TxDecision};
 use woad_http::Services;
@@ -43,8 +43,8 @@ struct AupView {
     description: String,
     /// The effective date as text, such as "In force since 14 November 2027."
     since: String,
-    /// The text, rendered from Markdown.
-    text: Safe<String>,
+    /// The text, rendered from Markdown; `None` if it does not fit on the page, which then links to it.
+    text: Option<Safe<String>>,
     /// A link to the policy, if it is published elsewhere.
     link: Option<Safe<String>>,
 }
@@ -189,13 +189,16 @@ async fn load_context(page_request: &mut PageRequest) -> Result<AupPageContext, 
     Ok(context)
 }
 
-/// Handles `GET /rules`.
+/// Handles `GET /rules`. With `as=text`, it returns the policy's source as plain text.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
     let mut page_request = PageRequest::new(services, call);
     let context = load_context(&mut page_request).await?;
+    if let Some(aup) = context.rules.as_ref().filter(|_| page_request.call.query.get("as") == Some("text")) {
+        return Ok(aup.document.text.clone().into_response());
+    }
     respond(&page_request, context, StatusCode::OK, None).await
 }
 

@@ -32,7 +32,7 @@ async fn sign_in_passes_the_aup_before_returning_to_client() {
     assert_eq!((response.status, response.location()), (303, "/login/rules"));
     assert!(is_login_redirect(&browser.get("/account").await), "the user is not signed in yet");
     let page = browser.get("/login/rules").await;
-    for text in ["Be <b>kind</b>.", "https://example.org/aup", "You sign as", "accept the policy to continue."] {
+    for text in ["Be <b>kind</b>.", "https://example.org/aup", "You are signing as", "accept the policy to continue."] {
         assert!(page.contains_text(text), "{text}: {}", page.text);
     }
     let policy = page.headers["content-security-policy"].to_str().unwrap();
@@ -79,7 +79,7 @@ async fn member_can_sign_again_before_signature_expires() {
     assert_eq!(browser.get("/rules").await.status, 404, "the realm has no AUP");
     set_aup(&fixture, SignatureRenewal::IfChanged);
     let account = browser.get("/account").await;
-    assert!(account.contains_text("Please sign by"), "{}", account.text);
+    assert!(account.contains_text("Please sign the acceptable use policy by"), "{}", account.text);
     assert_eq!(browser.open_and_submit("/rules", &[]).await.location(), "/account?done=rules");
     assert!(browser.get("/account?done=rules").await.contains_text("You have signed the acceptable use policy."));
     let blocked_from_ms = || {
@@ -123,4 +123,17 @@ async fn anyone_can_read_the_aup_but_signing_requires_sign_in() {
     assert_eq!(browser.sign_in(login, "alice", PASSWORD).await.location(), "/rules");
     let german = browser.send("GET", "/rules", &[("accept-language", "de")], "").await;
     assert!(german.contains_text("Ich habe die Richtlinie gelesen und akzeptiere sie"), "{}", german.text);
+}
+
+#[tokio::test]
+async fn policy_that_does_not_fit_a_page_is_offered_as_plain_text() {
+    let fixture = Fixture::new();
+    let text = "<b>".repeat(16_000);
+    let patch = AupPatch { text: Some(text.clone()), ..AupPatch::default() };
+    fixture.run_operation(|tx| aup::set(tx, &vo(), &patch, &Caller::system()));
+    let page = fixture.browser().get("/rules").await;
+    assert!(page.text.len() < 100 * 1024 && page.contains_text("href=\"/rules?as=text\""), "{}", page.text.len());
+    let plain = fixture.browser().get("/rules?as=text").await;
+    assert_eq!(plain.headers["content-type"], "text/plain; charset=utf-8");
+    assert_eq!(plain.text, text);
 }

@@ -92,7 +92,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     let message = PageMessage {
         title: lang.text("forgotten-sent-title"),
         text: vec![plain(&lang.text("forgotten-sent")), no_email_hint],
-        next: None,
+        next: Some(("/login".to_owned(), lang.text("login-title"))),
     };
     message::render(&page_request, StatusCode::OK, message).await
 }

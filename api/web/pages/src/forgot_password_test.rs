@@ -96,7 +96,7 @@ async fn response_is_the_same_for_unknown_usernames() {
     assert_eq!(emailed_links(&fixture).len(), 1);
     let empty = fixture.browser().open_and_submit("/forgotten", &[("username", " ")]).await;
     assert_eq!(empty.status, 400);
-    assert!(empty.contains_text("Enter your user name"));
+    assert!(empty.contains_text("Enter your username"));
     let forged = fixture.browser().post("/forgotten", &[("username", "bob")]).await;
     assert_eq!(forged.status, 403);
     assert!(forged.contains_text("Please send it again") && emailed_links(&fixture).len() == 1);

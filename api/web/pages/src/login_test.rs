@@ -8,7 +8,7 @@ use woad_identity::{Caller, UserId};
 
 use crate::testing::{CALLBACK, Fixture, PASSWORD, PageExt, is_login_redirect, vo};
 
-const REJECTION_MESSAGE: &str = "The user name or password is incorrect, or the account cannot be used.";
+const REJECTION_MESSAGE: &str = "The username or password is incorrect, or the account cannot be used.";
 const SESSION_COOKIE: &str = "__Host-woad";
 
 fn session_cookie(browser: &crate::testing::Browser<'_>) -> Option<String> {

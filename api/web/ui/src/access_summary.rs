@@ -13,6 +13,11 @@ use crate::html::{escape_text, message_with_html};
 use crate::i18n::Lang;
 use crate::scopes::{self, CustomScopeDescriptions};
 
+/// The part of a page that the sentences about one client's permissions may take: about fifty of them.
+const MAX_PERMISSION_BYTES: usize = 9 * 1024;
+/// The approximate size of the markup around one sentence.
+const LINE_MARKUP_BYTES: usize = 110;
+
 /// The summary of a client's access, for `templates/access.html`.
 pub struct AccessSummary {
     /// Sentences such as "It can see your name and groups."
@@ -90,9 +95,31 @@ impl AccessSummary {
                 .into_iter()
                 .chain(offline_sentence)
                 .collect(),
-            permissions: group_scopes(custom, scopes).iter().map(|group| group.describe(lang, custom)).collect(),
+            permissions: shorten(
+                lang,
+                group_scopes(custom, scopes).iter().map(|group| group.describe(lang, custom)).collect(),
+            ),
         }
     }
+}
+
+/// Replaces the permissions that do not fit with their number. Those that allow changes are kept first.
+fn shorten(lang: Lang, mut lines: Vec<PermissionLine>) -> Vec<PermissionLine> {
+    let size = |line: &PermissionLine| line.text.0.len() + LINE_MARKUP_BYTES;
+    if lines.iter().map(size).sum::<usize>() <= MAX_PERMISSION_BYTES {
+        return lines;
+    }
+    lines.sort_by_key(|line| !line.allows_changes);
+    let mut total = 0;
+    let (mut shown, omitted): (Vec<_>, Vec<_>) = lines.into_iter().partition(|line| {
+        total += size(line);
+        total <= MAX_PERMISSION_BYTES
+    });
+    shown.push(PermissionLine {
+        text: Safe(escape_text(&lang.with("consent-more-permissions", "count", omitted.len()))),
+        allows_changes: omitted.iter().any(|line| line.allows_changes),
+    });
+    shown
 }
 
 /// Splits a scope into its name and its path.
@@ -248,6 +275,14 @@ mod tests {
             2,
             "scopes without a path are not grouped"
         );
+    }
+
+    #[test]
+    fn long_list_starts_with_changes_and_ends_with_the_number_of_the_others() {
+        let reads: Vec<_> = (0..300).map(|number| format!("storage.read:/{number}")).collect();
+        let lines = summarise(Lang::En, &(reads.join(" ") + " compute.create"), JwtProfile::Wlcg);
+        assert_eq!(lines[0], "It can start computing jobs in your name.!");
+        assert_eq!(lines.last(), Some(&format!("Further permissions: {}.", 302 - lines.len())));
     }
 
     #[test]

@@ -16,7 +16,7 @@ use crate::i18n::Lang;
 use crate::layout::PageLayout;
 use crate::menu::{Menu, MenuSection};
 use crate::page_request::PageRequest;
-use crate::{language_switcher, login_redirect, menu_counts, page, picker, preserved_form, urls};
+use crate::{language_switcher, login_redirect, long_text, menu_counts, page, picker, preserved_form, urls};
 
 /// The query parameter that carries an [`FlashMessage`].
 const OUTCOME_PARAM: &str = "told";
@@ -60,12 +60,14 @@ impl AuthenticatedRequest {
     /// # Errors
     /// The response to send instead.
     pub async fn for_form(services: Services, call: PageCall) -> Result<Self, PageError> {
-        let page_request = PageRequest::new(services, call);
+        let mut page_request = PageRequest::new(services, call);
         let session = page_request.view(Freshness::Linearizable, |view| page_request.session(view)).await?;
         let is_own_form = page_request.view(Freshness::Local, |view| page_request.call.has_valid_csrf(view)).await?;
         let is_same_origin = page_request.call.is_same_origin();
         match session {
             Some(session) if is_own_form || (is_same_origin && page_request.call.form.has(PRESERVED_FIELD)) => {
+                let expanded = long_text::expand_placeholders(&page_request.call.form);
+                page_request.call.form = expanded.ok_or_else(|| page_request.fail(PageErrorKind::BadRequest))?;
                 Ok(Self::new(page_request, session).discard_foreign_input())
             }
             _ if is_same_origin => Err(PageError::from_response(preserved_form::render(&page_request).await?)),

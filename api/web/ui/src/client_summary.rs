@@ -3,16 +3,22 @@
 use askama::filters::Safe;
 use raft_store_core::{AbortError, Read, StoredRecord};
 use url::Url;
+use woad_http::limits::MAX_BEARER_BYTES;
 use woad_identity::clients::client::{self, Client, Clients};
 use woad_identity::realms::realm::Realm;
+use woad_identity::text::to_single_line;
 use woad_identity::tokens::scope::ScopeList;
 use woad_identity::tokens::token::WLCG_ANY_AUDIENCE;
 use woad_identity::{ClientId, RealmId, RecordKey as _};
 
 use crate::access_summary::AccessSummary;
-use crate::html::message_with_text;
+use crate::html::{message_with_text, plain};
 use crate::i18n::Lang;
 use crate::scopes::{self, CustomScopeDescriptions, ScopeLine};
+
+/// The part of a page that the list of scopes may take. It is twice the size of the largest token, so the scopes of every
+/// request that can succeed are listed completely.
+const MAX_SCOPE_LIST_BYTES: usize = 2 * MAX_BEARER_BYTES;
 
 /// The description of a client, for `templates/access.html`.
 pub struct ClientSummary {
@@ -49,12 +55,23 @@ impl ClientSummary {
         let contacts = client.row.contacts.join(", ");
         Ok(Self {
             access: AccessSummary::for_client(lang, custom, realm, &client.row, scopes)?,
-            scopes: scopes.iter().map(|scope| scopes::describe(lang, custom, scope.as_str())).collect(),
+            scopes: describe_scopes(lang, custom, scopes),
             links: list_links(lang, &client.row),
             contacts: (!contacts.is_empty())
                 .then(|| message_with_text(lang, "consent-contacts", "contacts", &contacts)),
         })
     }
+}
+
+/// Describes each scope. If that would take too much of a page, one entry lists the scopes without descriptions.
+fn describe_scopes(lang: Lang, custom: &CustomScopeDescriptions, scopes: &ScopeList) -> Vec<ScopeLine> {
+    let lines: Vec<_> = scopes.iter().map(|scope| scopes::describe(lang, custom, scope.as_str())).collect();
+    if lines.iter().map(|line| line.text.0.len() + line.scope.len()).sum::<usize>() <= MAX_SCOPE_LIST_BYTES {
+        return lines;
+    }
+    let names: Vec<&str> = lines.iter().map(|line| line.scope.as_str()).collect();
+    let text = plain(&lang.with("consent-scope-count", "count", lines.len()));
+    vec![ScopeLine { text, scope: to_single_line(&names.join(" "), MAX_SCOPE_LIST_BYTES) }]
 }
 
 /// Returns the client's name, or its ID if it has none.

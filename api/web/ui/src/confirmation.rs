@@ -13,7 +13,7 @@ use crate::form_fields::CONFIRMATION_FIELD;
 use crate::input::FormInput;
 use crate::layout::PageLayout;
 use crate::menu::MenuSection;
-use crate::page;
+use crate::{long_text, page};
 
 /// The content of a confirmation page.
 #[derive(Default)]
@@ -61,8 +61,9 @@ impl AuthenticatedRequest {
     pub async fn render_confirmation(
         &self,
         section: MenuSection,
-        prompt: ConfirmationPrompt,
+        mut prompt: ConfirmationPrompt,
     ) -> Result<Response, PageError> {
+        long_text::fit_hidden_fields(&mut prompt.fields);
         let layout = self.read(|view| self.layout(view, section)).await?;
         let csrf = layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
         let failed = !prompt.errors.is_empty();

@@ -1,7 +1,7 @@
 //! Detects which fields of a form the user edited, and conflicts with concurrent edits.
 //!
 //! Next to each field, the form carries the field's original value as `was-NAME`. A submission therefore changes only
-//! the fields that were edited. For a long text, the form can carry its [`fingerprint`] instead.
+//! the fields that were edited. For a long text, the form carries its [`fingerprint`] instead.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine as _;
@@ -28,10 +28,9 @@ impl FieldChange {
         let submitted = field_value(field);
         let original = field_value(&format!("was-{field}"));
         let stored = normalize(stored);
-        let is_original = |value: &str| original == value || original == fingerprint(value);
-        if is_original(&submitted) || submitted == stored {
+        if matches_original(&original, &submitted) || submitted == stored {
             Self::Unchanged
-        } else if is_original(&stored) {
+        } else if matches_original(&original, &stored) {
             Self::Updated(submitted)
         } else {
             Self::Conflict(stored)
@@ -52,6 +51,11 @@ impl FieldChange {
 #[must_use]
 pub fn fingerprint(value: &str) -> String {
     format!("sha256:{}", URL_SAFE_NO_PAD.encode(digest(&SHA256, normalize(value).as_bytes())))
+}
+
+/// Returns whether `original` is this value or its fingerprint.
+fn matches_original(original: &str, value: &str) -> bool {
+    original == value || original == fingerprint(value)
 }
 
 /// Trims the text and normalizes line endings, which browsers submit as CRLF.

@@ -4,6 +4,9 @@ use std::borrow::Cow;
 
 use crate::input::FormInput;
 
+/// The number of characters that are kept at each end of a long message. A message may quote input of any length.
+const KEPT_CHARS: usize = 500;
+
 /// A validation error for one field.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FieldError {
@@ -35,14 +38,14 @@ impl FormErrors {
 
     /// Returns a set with a single error.
     pub fn single(field: impl Into<Cow<'static, str>>, message: String) -> Self {
-        Self(vec![FieldError { field: field.into(), text: message }])
+        Self(vec![FieldError { field: field.into(), text: shorten(message) }])
     }
 
     /// Adds an error, unless the field already has one.
     pub fn push(&mut self, field: impl Into<Cow<'static, str>>, message: String) {
         let field = field.into();
         if !self.has(&field) {
-            self.0.push(FieldError { field, text: message });
+            self.0.push(FieldError { field, text: shorten(message) });
         }
     }
 
@@ -85,4 +88,12 @@ impl FormErrors {
             (true, true) => Some(format!("{field}-hint {field}-fault")),
         }
     }
+}
+
+fn shorten(message: String) -> String {
+    let length = message.chars().count();
+    if length <= 2 * KEPT_CHARS {
+        return message;
+    }
+    message.chars().take(KEPT_CHARS).chain(['…']).chain(message.chars().skip(length - KEPT_CHARS)).collect()
 }

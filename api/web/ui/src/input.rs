@@ -3,8 +3,12 @@
 use woad_http::Form;
 
 use crate::expiry_date;
+use crate::field_change::fingerprint;
 pub use crate::input_choice::InputChoice;
 use crate::picker::{PickerKind, PickerState};
+
+/// A form carries the fingerprint of an original value that is longer than this many bytes.
+const MAX_ORIGINAL_BYTES: usize = 256;
 
 /// The kind of control that a field uses.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,6 +52,8 @@ pub struct FormInput {
     /// The stored value when the form was opened, so that submitting it changes only the fields that were edited. See
     /// [`crate::field_change`].
     pub original_value: Option<String>,
+    /// The text for which the value is a placeholder. See [`crate::long_text`].
+    pub compressed_value: Option<String>,
 }
 
 impl FormInput {
@@ -64,6 +70,7 @@ impl FormInput {
             max_length: 256,
             required: true,
             original_value: None,
+            compressed_value: None,
         }
     }
 
@@ -88,6 +95,13 @@ impl FormInput {
             }
         }
         self
+    }
+
+    /// Returns the value of the hidden field that identifies the original value.
+    #[must_use]
+    pub fn original_reference(&self) -> Option<String> {
+        let original = self.original_value.as_ref()?;
+        Some(if original.len() > MAX_ORIGINAL_BYTES { fingerprint(original) } else { original.clone() })
     }
 
     /// Returns whether the field holds an address or an identifier rather than prose, so that it must not be

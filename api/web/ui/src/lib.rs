@@ -33,6 +33,7 @@ pub mod language_switcher;
 pub mod layout;
 pub mod locale;
 pub mod login_redirect;
+pub mod long_text;
 pub mod markdown;
 pub mod menu;
 mod menu_counts;

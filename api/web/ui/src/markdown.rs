@@ -15,11 +15,12 @@ use crate::html::escape_text;
 const MAX_HTML_BYTES: usize = 80 * 1024;
 
 /// Renders a document. Its headings start at `h2`, because the page has the `h1`. If the markup would make the page too
-/// large, the whole document is shown as plain text.
+/// large, the whole document is shown as plain text. Returns `None` if even that is too large.
 #[must_use]
-pub fn render(source: &str) -> Safe<String> {
-    let output = to_html(source);
-    Safe(if output.len() > MAX_HTML_BYTES { format!("<pre>{}</pre>", escape_text(source)) } else { output })
+pub fn render(source: &str) -> Option<Safe<String>> {
+    let fits = |html: &String| html.len() <= MAX_HTML_BYTES;
+    let as_plain_text = || Some(format!("<pre>{}</pre>", escape_text(source))).filter(fits);
+    Some(to_html(source)).filter(fits).or_else(as_plain_text).map(Safe)
 }
 
 /// Renders as much of a document as fits on a page that also contains its source. If that is only the beginning, it is
@@ -135,7 +136,7 @@ mod tests {
     use super::*;
 
     fn render_compactly(source: &str) -> String {
-        render(source).0.replace('\n', "").replace(" target=\"_blank\" rel=\"noopener noreferrer\"", "")
+        render(source).unwrap().0.replace('\n', "").replace(" target=\"_blank\" rel=\"noopener noreferrer\"", "")
     }
 
     #[test]
@@ -156,7 +157,7 @@ mod tests {
     #[test]
     fn document_with_too_much_markup_is_plain_text() {
         let source = "https://a.example\n".repeat(2_000);
-        assert_eq!(render(&source).0, format!("<pre>{source}</pre>"));
+        assert_eq!(render(&source).unwrap().0, format!("<pre>{source}</pre>"));
     }
 
     #[test]

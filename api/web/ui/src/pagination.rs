@@ -31,9 +31,13 @@ pub struct Pagination {
     pub csv_url: Option<String>,
 }
 
-/// Returns the page size, from the `rows` query parameter.
+/// Returns the number of rows to show: as many of those that the `rows` query parameter asks for as fit on the page.
 #[must_use]
 pub fn page_size(call: &PageCall) -> usize {
+    call.fit_rows(requested_page_size(call))
+}
+
+fn requested_page_size(call: &PageCall) -> usize {
     let requested = call.query.get("rows").and_then(|rows| rows.parse().ok());
     requested.filter(|rows| PAGE_SIZES.contains(rows)).unwrap_or(DEFAULT_PAGE_SIZE)
 }
@@ -49,20 +53,20 @@ pub fn row_range(call: &PageCall) -> Range<usize> {
 pub struct PageSelector {
     /// `from`, or `after` for a second list on the same page.
     pub parameter: &'static str,
-    /// The number of rows per page.
+    /// The number of rows per page, if they fit.
     pub size: usize,
 }
 
 impl PageSelector {
     fn from_request(call: &PageCall) -> Self {
-        Self { parameter: "from", size: page_size(call) }
+        Self { parameter: "from", size: requested_page_size(call) }
     }
 
     /// Returns the range of list positions that the page shows.
     #[must_use]
     pub fn range(self, call: &PageCall) -> Range<usize> {
         let from: usize = call.query.get(self.parameter).and_then(|from| from.parse().ok()).unwrap_or(0);
-        from..from.saturating_add(self.size)
+        from..from.saturating_add(call.fit_rows(self.size))
     }
 }
 
@@ -85,7 +89,7 @@ impl Pagination {
         let is_complete = range.start == 0 && range.end >= total;
         Self {
             text: if is_complete { String::new() } else { lang.format("paging-places", &args) },
-            before: (range.start > 0).then(|| url_at(range.start.saturating_sub(selector.size))),
+            before: (range.start > 0).then(|| url_at(range.start.saturating_sub(range.len()))),
             next: (range.end < total).then(|| url_at(range.end)),
             sizes: Vec::new(),
             csv_url: None,
@@ -106,7 +110,7 @@ impl Pagination {
     pub fn with_sizes(self, call: &PageCall, row_count: usize) -> Self {
         let is_long = self.before.is_some() || self.next.is_some() || PAGE_SIZES.iter().any(|size| row_count > *size);
         let url_for_size = |size: usize| {
-            (size != page_size(call)).then(|| urls::with_parameters(call, &[("rows", &size.to_string())]))
+            (size != requested_page_size(call)).then(|| urls::with_parameters(call, &[("rows", &size.to_string())]))
         };
         Self {
             sizes: PAGE_SIZES.into_iter().filter(|_| is_long).map(|size| (size, url_for_size(size))).collect(),

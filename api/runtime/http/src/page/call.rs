@@ -15,6 +15,7 @@ use crate::host::{self, RealmLookupError};
 use crate::incoming::{BodyError, IncomingRequest, Rejection};
 use crate::limits::MAX_FORM_BYTES;
 use crate::media_type::MediaType;
+use crate::page_size;
 use crate::path::NoPath;
 use crate::route::{RequirementKind, RouteRequirement};
 use crate::services::Services;
@@ -69,6 +70,13 @@ impl PageCall {
             )
             .into()),
         }
+    }
+
+    /// Returns the number of rows to show instead of `usual_rows`. It is lower, but at least one, if the page was too
+    /// large and its route has a [size limit](crate::Route::with_size_limit). The page must link to the other rows.
+    #[must_use]
+    pub fn fit_rows(&self, usual_rows: usize) -> usize {
+        page_size::fit_rows(&self.parts, usual_rows)
     }
 
     /// Returns the value of a cookie.

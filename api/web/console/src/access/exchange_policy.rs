@@ -81,7 +81,7 @@ fn parse_scope_rules(form: &Form) -> Vec<ScopeRule> {
         return rules.lines().filter_map(parse_rule).collect();
     }
     let matching = form.get(MATCHING).and_then(MatchingPolicy::from_name).unwrap_or(MatchingPolicy::Equal);
-    let scopes = parse_scopes(form, matching).unwrap_or_default().into_iter();
+    let scopes = parse_scopes(form, matching, &[]).unwrap_or_default().into_iter();
     scopes.map(|scope| ScopeRule { rule: PolicyRule::Permit, matching, scope }).collect()
 }
 

@@ -3,7 +3,7 @@
 use woad_identity::Caller;
 use woad_identity::tokens::scope_policy::{self, MAX_DESCRIPTION, PolicyFields};
 
-use crate::testing::{ConsoleFixture, PageExt as _, vo};
+use crate::testing::{ConsoleFixture, PageExt as _, save, vo};
 
 #[tokio::test]
 async fn pages_stay_small_with_long_policies_and_many_scopes() {
@@ -29,6 +29,19 @@ async fn exchange_policy_shows_all_scopes_of_a_pasted_list() {
     let fields = [("rule", "PERMIT"), ("lines-scopes", "a, b; c d,\r\ne f,g seventh")];
     assert_eq!(ada.open_and_submit("/access/exchange/new", &fields).await.status, 303);
     assert!(ada.get("/access/exchange/1").await.contains_text("seventh"));
-    assert!(ada.get("/access/exchange?search=seventh").await.contains_text("and 2 more"));
-    assert!(ada.get("/access/exchange?as=csv").await.text.contains("Only for a, b, c, d, e, f,g and seventh."));
+    assert!(ada.get("/access/exchange?search=seventh").await.contains_text("and 3 more"));
+    assert!(ada.get("/access/exchange?as=csv").await.text.contains("Only for a, b, c, d, e, f, g and seventh."));
+}
+
+#[tokio::test]
+async fn editing_the_note_keeps_a_scope_that_contains_a_comma() {
+    let fixture = ConsoleFixture::new();
+    let fields = PolicyFields { scopes: Some(vec!["storage.read:/a,email".to_owned()]), ..PolicyFields::permit_all() };
+    fixture.run_operation(|tx| scope_policy::create(tx, &vo(), &fields, &Caller::system()));
+    let ada = fixture.browser("ada");
+    let last = fixture.read_as_system(|reader| reader.policies()).pop().unwrap();
+    let path = super::scope_policies::href(last.key.1);
+    assert_eq!(save(&ada, &path, &ada.get(&path).await, &[("note", "Checked"), ("act", "")]).await.status, 303);
+    let saved = fixture.read_as_system(|reader| reader.policies()).pop().unwrap().row;
+    assert_eq!((saved.description.as_str(), saved.scopes), ("Checked", last.row.scopes));
 }

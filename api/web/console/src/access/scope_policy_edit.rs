@@ -167,7 +167,7 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
     }
     let lang = request.lang();
     let realm = request.realm();
-    let fields = match scope_policy_form::parse(&request).await? {
+    let fields = match scope_policy_form::parse(&request, &[]).await? {
         Ok(fields) => fields,
         Err(invalid) => return render_new(&request, invalid).await,
     };
@@ -208,7 +208,8 @@ pub(super) async fn update(
     if request.form().get(ACTION_FIELD) == Some("delete") {
         return scope_policy_delete::delete(&request, id).await;
     }
-    match scope_policy_form::parse(&request).await? {
+    let stored_scopes = load_policy(&request, id).await?.map(|(_, stored)| stored.row.scopes).unwrap_or_default();
+    match scope_policy_form::parse(&request, &stored_scopes).await? {
         Ok(fields) => save(&request, id, fields).await,
         Err(invalid) => render_existing(&request, id, invalid, FormRevision::Keep).await,
     }

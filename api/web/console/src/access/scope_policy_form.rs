@@ -1,6 +1,5 @@
 //! The form for a scope policy.
 
-use woad_admin_api::scope_list::has_separating_comma;
 use woad_http::Form;
 use woad_identity::RecordKey as _;
 use woad_identity::access::Permission;
@@ -19,6 +18,7 @@ use woad_ui::picker::PickerKind;
 
 use super::scope_policies::selector_kind;
 use crate::picker;
+use crate::scope_input::split_scopes;
 
 pub(super) const RULE: &str = "rule";
 pub(super) const FOR: &str = "for";
@@ -123,23 +123,20 @@ pub(super) fn build_inputs(lang: Lang, form: &Form, stored: Option<(&PolicyField
     [rule_input(lang, fields.rule), selected].map(refill).into_iter().chain(subjects).chain(details).collect()
 }
 
-/// Splits a line into scopes. A scope may contain a comma or a semicolon, so not every one is a separator.
-fn split_line(line: &str) -> Vec<&str> {
-    let words = line.split_whitespace().map(|word| word.trim_end_matches([',', ';']));
-    let parts = words.flat_map(|word| if has_separating_comma(word) { word.split(',').collect() } else { vec![word] });
-    let scopes: Vec<&str> = parts.filter(|part| !part.is_empty()).collect();
+fn split_line<'a>(line: &'a str, stored: &[String]) -> Vec<&'a str> {
+    let scopes = split_scopes(line, stored);
     // A line of only separators must not yield an empty list, which means all scopes.
     if scopes.is_empty() { vec![line] } else { scopes }
 }
 
 /// Parses the submitted scopes, separated by line breaks or spaces. Patterns may contain spaces and are split by line
 /// only. `None` means all scopes.
-pub(super) fn parse_scopes(form: &Form, matching: MatchingPolicy) -> Option<Vec<String>> {
+pub(super) fn parse_scopes(form: &Form, matching: MatchingPolicy, stored: &[String]) -> Option<Vec<String>> {
     let lines = form.get(SCOPES).unwrap_or_default().lines().map(trim).filter(|line| !line.is_empty());
     let scopes: Vec<String> = if matching == MatchingPolicy::Regexp {
         lines.map(str::to_owned).collect()
     } else {
-        lines.flat_map(split_line).map(str::to_owned).collect()
+        lines.flat_map(|line| split_line(line, stored)).map(str::to_owned).collect()
     };
     (!scopes.is_empty()).then_some(scopes)
 }
@@ -173,7 +170,10 @@ async fn parse_selector(request: &AuthenticatedRequest) -> Result<Result<UserSel
 }
 
 /// Parses the policy from the submitted form.
-pub(super) async fn parse(request: &AuthenticatedRequest) -> Result<Result<PolicyFields, FormErrors>, PageError> {
+pub(super) async fn parse(
+    request: &AuthenticatedRequest,
+    stored_scopes: &[String],
+) -> Result<Result<PolicyFields, FormErrors>, PageError> {
     let lang = request.lang();
     let form = request.form();
     let rule = form.get(RULE).and_then(PolicyRule::from_name);
@@ -191,7 +191,7 @@ pub(super) async fn parse(request: &AuthenticatedRequest) -> Result<Result<Polic
     let description = trim(form.get(NOTE).unwrap_or_default()).to_owned();
     let attribute =
         form.get(ATTRIBUTE).map(trim).filter(|text| !text.is_empty()).map(PolicyFields::parse_attribute_condition);
-    let scopes = parse_scopes(form, matching);
+    let scopes = parse_scopes(form, matching, stored_scopes);
     let block_parents = form.get(BLOCK_PARENTS) == Some("true");
     Ok(Ok(PolicyFields { description, rule, matching, selector, attribute, scopes, block_parents }))
 }
@@ -248,7 +248,7 @@ mod tests {
 
     #[test]
     fn only_separating_commas_split_a_line() {
-        assert_eq!(split_line("openid,profile storage.read:/a,b,"), ["openid", "profile", "storage.read:/a,b"]);
-        assert_eq!(split_line(","), [","]);
+        assert_eq!(split_line("openid,profile storage.read:/a,b,", &[]), ["openid", "profile", "storage.read:/a,b"]);
+        assert_eq!(split_line(",", &[]), [","]);
     }
 }

@@ -20,7 +20,6 @@ use super::filter::{AuditFilterForm, KIND, SIGN_INS, build_inputs};
 use super::rejections::{REJECTION_EVENT, RejectedAttempts};
 use super::row::AuditEventRow;
 use super::scan::scan_events;
-use crate::page_limit::render_within_limit;
 use crate::picker;
 
 /// The maximum number of scans for one page.
@@ -94,7 +93,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     if request.query_param("as") == "csv" && filter.errors.is_empty() {
         return export::download(request, filter).await;
     }
-    render_within_limit(pagination::page_size(&request.page.call), |max_rows| render(&request, &filter, max_rows)).await
+    render(&request, &filter, pagination::page_size(&request.page.call)).await
 }
 
 async fn render(

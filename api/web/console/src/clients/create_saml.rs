@@ -7,7 +7,7 @@ use raft_store_core::{AbortError, View};
 use serde_json::Value;
 use woad_admin_api::client::ClientTemplate;
 use woad_http::Services;
-use woad_http::page::{PageCall, PageErrorKind};
+use woad_http::page::{PageCall, PageErrorKind, UploadCall};
 use woad_identity::access::{self, Permission};
 use woad_identity::clients::client::{ClientPatch, ClientSecret};
 use woad_identity::protocols::saml_idp::METADATA_PATH;
@@ -95,8 +95,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 }
 
 /// `POST /applications/new/saml`.
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let request = AuthenticatedRequest::for_form(services, call).await?;
+pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Response, PageError> {
+    let request = AuthenticatedRequest::for_form(services, call.page).await?;
     if request.is_redisplay() {
         return render(&request, FormErrors::empty()).await;
     }
@@ -125,8 +125,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Err(CreationError::InvalidField(invalid)) => {
             let setting = settings.iter().find(|setting| setting.matches_field(invalid.field));
             let field = setting.map_or_else(|| FORM.to_owned(), ClientSetting::id);
-            render(&request, FormErrors::single(field, lang.with("client-form-wrong", "what", invalid.to_string())))
-                .await
+            let reason = if setting.is_some() { invalid.reason.to_string() } else { invalid.to_string() };
+            render(&request, FormErrors::single(field, lang.with("client-form-wrong", "what", reason))).await
         }
     }
 }

@@ -4,7 +4,7 @@ use askama::Template;
 use axum::response::Response;
 use raft_store_core::{AbortError, ClusterLevel, PermissionDenial, Read, StoredRecord, TxDecision};
 use serde_json::Value;
-use woad_http::page::PageCall;
+use woad_http::page::{PageCall, UploadCall};
 use woad_http::{Services, WithPath};
 use woad_identity::ClientId;
 use woad_identity::access::{Permission, can_manage_client};
@@ -24,7 +24,7 @@ use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
 use woad_ui::layout::PageLayout;
 use woad_ui::picker::PickerKind;
-use woad_ui::urls;
+use woad_ui::{long_text, urls};
 
 use super::owner_list::OwnerList;
 use super::setting::{ClientJson, ClientSetting, SettingTarget};
@@ -145,6 +145,7 @@ impl EditableClient {
             ("client_name", _) => lang.text("client-form-wrong-name"),
             ("client_uri" | "policy_uri" | "tos_uri", _) => lang.text("client-form-wrong-home"),
             ("contacts", _) => lang.text("client-form-wrong-contacts"),
+            ("saml_metadata", _) => lang.with("client-form-wrong", "what", invalid.reason.to_string()),
             _ => lang.with("client-form-wrong", "what", invalid.to_string()),
         };
         ClientFormError {
@@ -228,11 +229,14 @@ async fn render(
             let links = SettingsSection::ALL.map(|(other, name, title)| {
                 (urls::build(&path, &[(SECTION, name)]), lang.text(title), other == section)
             });
+            let mut primary_inputs: Vec<_> = primary.into_iter().map(build_input).collect();
+            let mut collapsed_inputs: Vec<_> = editable.collapsed_settings.iter().map(build_input).collect();
+            long_text::fit_texts(lang, primary_inputs.iter_mut().chain(&mut collapsed_inputs));
             Ok(EditClientPage {
                 section,
-                primary_inputs: primary.into_iter().map(build_input).collect(),
+                primary_inputs,
                 scope_inputs: scopes.into_iter().map(build_input).collect(),
-                collapsed_inputs: editable.collapsed_settings.iter().map(build_input).collect(),
+                collapsed_inputs,
                 sections: if header.kind.is_saml() { Vec::new() } else { links.into() },
                 owners: OwnerList::load(request, view, client, header.can_manage)?,
                 used_by: notice.cascade.clone(),
@@ -247,9 +251,9 @@ async fn render(
 /// `POST /applications/{id}/change`.
 pub(super) async fn submit(
     services: Services,
-    WithPath(call, path): WithPath<PageCall, IdPath>,
+    WithPath(call, path): WithPath<UploadCall, IdPath>,
 ) -> Result<Response, PageError> {
-    let request = AuthenticatedRequest::for_form(services, call).await?;
+    let request = AuthenticatedRequest::for_form(services, call.page).await?;
     let lang = request.lang();
     let id = path_client_id(&request, &path)?;
     let section = SettingsSection::from_name(request.form().get(SECTION).unwrap_or_default());

@@ -33,8 +33,7 @@ use woad_ui::scopes::CustomScopeDescriptions;
 
 use super::setting::{ClientJson, ClientSetting};
 use super::settings_catalogue::SettingsSection;
-use super::tests::save;
-use crate::testing::{ConsoleFixture, MIRA, vo};
+use crate::testing::{ConsoleFixture, MIRA, save, vo};
 
 /// Settings that affect only the token endpoint or the outbox. Those crates have their own tests for them.
 /// The first four are covered by `tabs_test.rs`.

@@ -10,6 +10,7 @@ use woad_ui::input::{FormInput, InputChoice, InputKind};
 use super::claim_scopes::scopes_for_profile;
 use super::duration::{format_duration, parse_duration};
 use crate::client_form::{non_empty_lines, parse_urls};
+use crate::scope_input::split_scopes;
 
 /// A client's fields, by their INDIGO IAM names.
 pub(super) type ClientJson = Map<String, Value>;
@@ -169,10 +170,7 @@ impl ClientSetting {
                 let mut scope_names: Vec<&str> = scope_names.into_iter().filter(is_retained).collect();
                 match self.target {
                     Scope(own_scope) if is_set && !scope_names.contains(&own_scope) => scope_names.push(own_scope),
-                    OtherScopes => {
-                        scope_names
-                            .extend(entered_text.split([',', ' ', '\n', '\r', '\t']).filter(|scope| !scope.is_empty()));
-                    }
+                    OtherScopes => scope_names.extend(split_scopes(entered_text, &scopes(current))),
                     _ => {}
                 }
                 let scope_names = scope_names.join(" ");
@@ -247,5 +245,6 @@ mod tests {
         assert_eq!(write(Scope("email"), "true", &mut to), "openid profile storage.read:/a email");
         assert_eq!(write(Scope("profile"), "", &mut to), "openid storage.read:/a email");
         assert_eq!(write(OtherScopes, "storage.read:/b, phone", &mut to), "openid email storage.read:/b phone");
+        assert_eq!(write(OtherScopes, "storage.read:/a,b\nphone", &mut to), "openid email storage.read:/a,b phone");
     }
 }

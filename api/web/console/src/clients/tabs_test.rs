@@ -8,8 +8,8 @@ use woad_identity::users::admin_role::{self, Role, RoleHolder};
 use woad_identity::{Caller, ClientId, UserId};
 use woad_test_realm::client_secret;
 
-use super::tests::{SETTINGS, SKY, create_client, load_client, save};
-use crate::testing::{BEN, Browser, ConsoleFixture, MIRA, PageExt, TestResponse, vo};
+use super::tests::{SETTINGS, SKY, create_client, load_client};
+use crate::testing::{BEN, Browser, ConsoleFixture, MIRA, PageExt, TestResponse, save, vo};
 
 const NEW: &str = "/applications/new";
 const CLAIM: &str = "/applications/sky/claim";

@@ -6,10 +6,10 @@ use woad_identity::clients::client::{
 };
 use woad_identity::users::admin_role::{self, Role, RoleHolder};
 use woad_identity::{Caller, ClientId};
-use woad_test_realm::{client_secret, encode_form, markup};
+use woad_test_realm::{client_secret, encode_form};
 
 use super::kind::ClientKind;
-use crate::testing::{Browser, ConsoleFixture, MIRA, PageExt, TestResponse, vo};
+use crate::testing::{ConsoleFixture, MIRA, PageExt, TestResponse, save, vo};
 
 pub(super) const SKY: &str = "/applications/sky";
 pub(super) const SETTINGS: &str = "/applications/sky/settings";
@@ -28,56 +28,6 @@ pub(super) fn create_client(fixture: &ConsoleFixture, id: &str, fields: serde_js
 pub(super) fn load_client(fixture: &ConsoleFixture, id: &str) -> Client {
     let id = ClientId::parse(id).unwrap();
     fixture.read_as_system(|reader| reader.client(&id)).unwrap().row
-}
-
-/// Returns the fields that a browser submits for a page's form when the user changes nothing.
-fn default_form_fields(page: &TestResponse) -> Vec<(String, String)> {
-    let elements = page.elements();
-    let is_sent = |element: &&markup::HtmlElement| match element.get("type") {
-        Some("submit") => false,
-        Some("checkbox" | "radio") => element.get("checked").is_some(),
-        _ => !["search", "find"].contains(&element.get("name").unwrap_or_default()),
-    };
-    let mut inputs = elements.iter().filter(|element| element.name == "input").filter(is_sent);
-    let mut fields: Vec<(String, String)> = Vec::new();
-    for input in inputs.by_ref() {
-        let name = input.get("name").unwrap();
-        let value = input.get("value").unwrap_or_default();
-        // The menu's forms carry the same CSRF token.
-        if !fields.iter().any(|(known, _)| known == name) {
-            fields.push((name.to_owned(), value.to_owned()));
-        }
-    }
-    for (start, end) in [("<textarea id=\"", "</textarea>"), ("<select id=\"", "</select>")] {
-        for part in page.text.split(start).skip(1) {
-            let (name, rest) = part.split_once('"').unwrap();
-            let body = rest.split_once(end).unwrap().0;
-            let value = match end {
-                "</textarea>" => body.split_once('>').unwrap().1,
-                _ => body
-                    .split("<option value=\"")
-                    .find(|option| option.contains("\" selected>"))
-                    .map_or("", |option| option.split('"').next().unwrap()),
-            };
-            fields.push((name.to_owned(), markup::unescape(value)));
-        }
-    }
-    fields
-}
-
-/// Submits a page's form unchanged, except for the fields in `changes`.
-pub(super) async fn save(
-    browser: &Browser<'_>,
-    path: &str,
-    page: &TestResponse,
-    changes: &[(&str, &str)],
-) -> TestResponse {
-    let unchanged =
-        default_form_fields(page).into_iter().filter(|(name, _)| !changes.iter().any(|(known, _)| known == name));
-    let unchanged: Vec<(String, String)> = unchanged.collect();
-    let unchanged = unchanged.iter().map(|(name, value)| (name.as_str(), value.as_str()));
-    let all_fields: Vec<(&str, &str)> = unchanged.chain(changes.iter().copied()).collect();
-    browser.post(path.split('?').next().unwrap(), &all_fields).await
 }
 
 #[test]

@@ -132,14 +132,15 @@ async fn render(
 ) -> Result<Response, PageError> {
     let lang = request.lang();
     let layout = request.read(|view| request.layout(view, MenuSection::Overview)).await?;
-    let hidden_count = entries.len().saturating_sub(MAX_LISTED);
+    let page_size = request.page.call.fit_rows(MAX_LISTED);
+    let hidden_count = entries.len().saturating_sub(page_size);
     let template = ExpiryApprovalPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         layout,
         title: lang.with("overview-ends-title", "count", entries.len()),
         fingerprint: fingerprint(entries),
         changed: notice == Notice::ListChanged,
-        rows: entries.iter().take(MAX_LISTED).map(|entry| PendingExpiryRow::from_entry(lang, entry)).collect(),
+        rows: entries.iter().take(page_size).map(|entry| PendingExpiryRow::from_entry(lang, entry)).collect(),
         overflow_text: if hidden_count == 0 {
             String::new()
         } else {

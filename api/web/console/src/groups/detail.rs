@@ -17,7 +17,7 @@ use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 use woad_ui::layout::PageLayout;
-use woad_ui::pagination::Pagination;
+use woad_ui::pagination::{PageSelector, Pagination};
 use woad_ui::time_format::{self, FormattedTime};
 use woad_ui::{page, urls};
 
@@ -31,6 +31,9 @@ use crate::path::IdPath;
 
 /// The maximum number of subgroups listed on the page.
 const MAX_LISTED_SUBGROUPS: usize = 20;
+const MANAGER_PAGE: PageSelector = PageSelector { parameter: "managers", size: 20 };
+/// The maximum total length of the labels on the page, in characters. The form for changing them has all.
+const MAX_LABEL_CHARS: usize = 3_000;
 /// The member list offers a search once it has this many members.
 const SEARCH_THRESHOLD: usize = 11;
 
@@ -62,6 +65,7 @@ struct GroupPage {
     paging: Pagination,
     end_time_input: FormInput,
     managers: Vec<GroupManagerView>,
+    manager_paging: Pagination,
     /// The URL and name of each direct subgroup.
     subgroups: Vec<(String, String)>,
     /// The URL and count of all subgroups, if not all are listed.
@@ -188,6 +192,21 @@ fn pending_requests_link(
     Ok((count > 0).then(|| (requests_url(), request.lang().format_count("group-page-waiting", count))))
 }
 
+/// Formats the labels that fit on the page, followed by the number of the others.
+fn list_labels(lang: Lang, context: &GroupContext) -> Vec<String> {
+    let mut length = 0;
+    let all = context.row.labels.iter().map(format_label);
+    let mut labels: Vec<String> = all
+        .take_while(|label| {
+            length += label.len();
+            length <= MAX_LABEL_CHARS
+        })
+        .collect();
+    let omitted = context.row.labels.len() - labels.len();
+    labels.extend((omitted > 0).then(|| lang.with("common-and-more", "count", omitted)));
+    labels
+}
+
 /// Renders a group's page.
 pub(super) async fn render(
     request: &AuthenticatedRequest,
@@ -199,7 +218,13 @@ pub(super) async fn render(
     let text = request.query_param("search");
     let is_expiring_only = request.query_param("only") == "soon";
     let now_ms = request.read(|view| Ok(view.now().0)).await?;
-    let query = MemberQuery { text, expiring_only: is_expiring_only, after: request.query_param("after"), now_ms };
+    let query = MemberQuery {
+        text,
+        expiring_only: is_expiring_only,
+        after: request.query_param("after"),
+        now_ms,
+        page_size: call.fit_rows(member_list::PAGE_SIZE),
+    };
     let GroupListing { batch, members, subgroups, subgroup_count } = load_listing(request, context, query).await?;
     let is_filtered = is_expiring_only || !text.is_empty();
     let frame = request.read(|view| {
@@ -261,11 +286,16 @@ pub(super) async fn render(
             ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-requests-ends"), "off").into_date()
         }
         .with_submitted(request.form()),
-        managers,
+        manager_paging: Pagination::for_selector(lang, call, MANAGER_PAGE, managers.len()),
+        managers: managers
+            .into_iter()
+            .take(MANAGER_PAGE.range(call).end)
+            .skip(MANAGER_PAGE.range(call).start)
+            .collect(),
         all_subgroups_link: (subgroup_count > subgroups.len())
             .then(|| (level_href(context.id), lang.format_count("group-page-all-below", subgroup_count))),
         subgroups,
-        labels: context.row.labels.iter().map(format_label).collect(),
+        labels: list_labels(lang, context),
         error: form_errors.error,
         errors: form_errors.errors,
     };

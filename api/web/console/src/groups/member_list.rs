@@ -43,6 +43,7 @@ pub(super) struct MemberQuery<'a> {
     pub(super) after: &'a str,
     /// The cluster time in ms.
     pub(super) now_ms: u64,
+    pub(super) page_size: usize,
 }
 
 /// One page of members.
@@ -89,7 +90,7 @@ impl MemberQuery<'_> {
             .collect();
         let query = UserListQuery {
             only_ids: Some(by_user.keys().copied().collect()),
-            page_size: PAGE_SIZE,
+            page_size: self.page_size,
             ..self.user_query(reader)
         };
         let found = query.fetch_page(&lists.users);
@@ -132,12 +133,12 @@ impl MemberQuery<'_> {
     ) -> Result<(Vec<StoredRecord<Memberships>>, Option<String>), AbortError> {
         let mut rows = Vec::new();
         let mut after = UserId::parse(self.after).ok();
-        let batch_size = if self.expiring_only { BATCH_SIZE } else { PAGE_SIZE + 1 };
+        let batch_size = if self.expiring_only { BATCH_SIZE } else { self.page_size + 1 };
         for _ in 0..MAX_SCANNED / BATCH_SIZE {
             let batch = reader.members(group, after, batch_size)?;
             let is_end = batch.len() < batch_size;
             for membership in batch {
-                if rows.len() == PAGE_SIZE {
+                if rows.len() == self.page_size {
                     return Ok((rows, after.map(|after| after.to_string())));
                 }
                 after = Some(membership.user_id());
@@ -161,7 +162,7 @@ impl MemberQuery<'_> {
         let mut rows = Vec::new();
         let mut last = None;
         for id in user_page.ids.into_iter().map(UserId) {
-            if rows.len() == PAGE_SIZE {
+            if rows.len() == self.page_size {
                 let last = last.map(|last| reader.user(last)).transpose()?.flatten();
                 return Ok((rows, last.map(|last| last.row.user_name)));
             }
@@ -188,7 +189,13 @@ impl CsvExport {
     /// Returns the next rows, and the member after whom to continue.
     async fn next_rows(&self) -> Result<(String, Option<UserId>), PageError> {
         let now_ms = self.request.read(|view| Ok(view.now().0)).await?;
-        let member_query = MemberQuery { text: &self.text, expiring_only: self.expiring_only, after: "", now_ms };
+        let member_query = MemberQuery {
+            text: &self.text,
+            expiring_only: self.expiring_only,
+            after: "",
+            now_ms,
+            page_size: PAGE_SIZE,
+        };
         let rows = self.request.read_listings(Permission::ReadGroup(self.group), |reader, lists| {
             let batch = reader.members(self.group, self.after, BATCH_SIZE)?;
             let next = batch.last().filter(|_| batch.len() == BATCH_SIZE).map(RecordKey::user_id);

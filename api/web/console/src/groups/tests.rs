@@ -237,7 +237,7 @@ fn pages_of_a_large_group_hold_each_member_once() {
         let mut found = Vec::new();
         let mut after = String::new();
         loop {
-            let query = MemberQuery { text, expiring_only: false, after: &after, now_ms: 0 };
+            let query = MemberQuery { text, expiring_only: false, after: &after, now_ms: 0, page_size: PAGE_SIZE };
             let (rows, next) =
                 fixture.read_as_system(|reader| query.find_in_large_group(reader, &lists.for_realm(reader), id(1)));
             found.extend(rows.iter().map(RecordKey::user_id));

@@ -13,7 +13,7 @@ use woad_ui::client_summary;
 use crate::own_clients::list_used;
 
 /// The number of the organisation's clients per page, and the maximum number of recently used ones before them.
-const PAGE_SIZE: usize = 50;
+pub(super) const PAGE_SIZE: usize = 50;
 /// The maximum number of characters shown of a client's description.
 const MAX_DESCRIPTION_CHARS: usize = 120;
 
@@ -65,17 +65,18 @@ pub(super) fn list_links(
     reader: ReadAccess<'_, View<'_>>,
     user: UserId,
     after: Option<&ClientId>,
+    page_size: usize,
 ) -> Result<ClientLinks, AbortError> {
     let mut used = list_used(reader, user)?.clients;
-    used.truncate(PAGE_SIZE);
+    used.truncate(page_size);
     let used_ids: BTreeSet<&ClientId> = used.iter().map(|entry| entry.client.client_id()).collect();
-    let clients = reader.clients_with_home_page(after, PAGE_SIZE + 1)?;
+    let clients = reader.clients_with_home_page(after, page_size + 1)?;
     let next = clients
-        .get(PAGE_SIZE.saturating_sub(1))
-        .filter(|_| clients.len() > PAGE_SIZE)
+        .get(page_size.saturating_sub(1))
+        .filter(|_| clients.len() > page_size)
         .map(|last| last.client_id().clone());
     let first = used.iter().filter(|_| after.is_none()).map(|entry| &entry.client);
-    let others = clients.iter().take(PAGE_SIZE).filter(|client| !used_ids.contains(client.client_id()));
+    let others = clients.iter().take(page_size).filter(|client| !used_ids.contains(client.client_id()));
     let mut links = Vec::new();
     for client in first.chain(others) {
         if client.row.active && check_client_access(view, client, &[], AccessSubject::User(user))?.is_ok() {

@@ -53,7 +53,8 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<HomePag
     let user = &request.session.user().row;
     let reader = request.authorize_read(view, Permission::ManageSessions(request.user_id()))?;
     let after = ClientId::parse(request.query_param("after")).ok();
-    let launcher = clients::list_links(view, reader, request.user_id(), after.as_ref())?;
+    let page_size = request.page.call.fit_rows(clients::PAGE_SIZE);
+    let launcher = clients::list_links(view, reader, request.user_id(), after.as_ref(), page_size)?;
     let (groups, has_more_groups) = groups::list(request, view, reader)?;
     let proxies = commands::proxy_snippets(request, view, reader)?;
     let granted =

@@ -17,7 +17,7 @@ use woad_ui::form_errors::FormErrors;
 use woad_ui::input::{FormInput, InputKind};
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
-use woad_ui::page;
+use woad_ui::{long_text, page};
 
 use super::enable::with_enabled;
 use super::fields::{self, InitialSettings};
@@ -169,6 +169,7 @@ impl SourceFormView {
         for (_, inputs) in &mut collapsed_sections {
             picker::populate(request, inputs).await?;
         }
+        long_text::fit_texts(lang, collapsed_sections.iter_mut().flat_map(|(_, inputs)| inputs).chain(&mut inputs));
         let failed = form_errors.error.is_some() || !form_errors.errors.is_empty();
         let template = SourceFormPage {
             csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),

@@ -144,7 +144,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         let accesses = list_used(reader, request.user_id())?;
         let scope_descriptions = CustomScopeDescriptions::load(view, &realm.key)?;
         let mut used = Vec::new();
-        for entry in accesses.clients.iter().skip(PAGE.range(&request.page.call).start).take(PAGE.size) {
+        let range = PAGE.range(&request.page.call);
+        for entry in accesses.clients.iter().take(range.end).skip(range.start) {
             let to_row = |access| AuthorizedClientRow::from_access(view, lang, &scope_descriptions, &realm.row, access);
             used.push(UsedClientRow {
                 name: client_summary::display_name(&entry.client).to_owned(),

@@ -70,7 +70,14 @@ fn list_panel(request: &AuthenticatedRequest, reviews: &[AccessReviewView], can_
             _ => "",
         };
         vec![
-            TableCell::link(format!("{} ({})", campaign.name, campaign.id), href(&campaign.id.to_string())),
+            TableCell::link(
+                if reviews.iter().any(|other| other.id != campaign.id && other.name == campaign.name) {
+                    format!("{} ({})", campaign.name, campaign.id)
+                } else {
+                    campaign.name.clone()
+                },
+                href(&campaign.id.to_string()),
+            ),
             subject_label(lang, campaign).into(),
             TableCell { tone: Some(tone), ..TableCell::from(state_label(lang, campaign)) },
         ]

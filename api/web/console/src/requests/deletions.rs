@@ -56,7 +56,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Deletio
     let (lang, call) = (request.lang(), &request.page.call);
     let pending = deletion_request::list_pending(view, request.realm(), &request.caller)?;
     let mut rows = Vec::new();
-    for (user, deletion) in pending.requests.iter().skip(PAGE.range(call).start).take(PAGE.size) {
+    for (user, deletion) in pending.requests.iter().take(PAGE.range(call).end).skip(PAGE.range(call).start) {
         rows.push(DeletionRow {
             id: user.key.1,
             name: display_name(&user.row),

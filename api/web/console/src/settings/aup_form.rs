@@ -4,7 +4,7 @@ use woad_http::Form;
 use woad_identity::lifecycle::aup::{AcceptableUsePolicy, AupError, AupPatch, InvalidAupError, SignatureRenewal};
 use woad_identity::text::trim;
 use woad_ui::expiry_date::parse_end_of_day;
-use woad_ui::field_change::{FieldChange, fingerprint};
+use woad_ui::field_change::FieldChange;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
@@ -29,7 +29,6 @@ fn stored_inputs(lang: Lang, aup: Option<&AcceptableUsePolicy>) -> [FormInput; 3
             kind: InputKind::TextArea,
             hint: lang.text("settings-aup-text-hint"),
             max_length: 48 * 1024,
-            original_value: Some(fingerprint(text)),
             ..FormInput::from_stored(TEXT, lang.text("settings-aup-text"), text)
         },
         FormInput {

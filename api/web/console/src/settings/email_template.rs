@@ -32,6 +32,8 @@ const TEXT: &str = "lines-text";
 /// The values of `ACTION_FIELD` for actions other than saving.
 const PREVIEW: &str = "preview";
 const RESET: &str = "reset";
+/// The preview ends here, to leave room for the longest template.
+const MAX_PREVIEW_CHARS: usize = 3_000;
 
 #[derive(Template)]
 #[template(path = "settings_email_template.html")]
@@ -120,6 +122,12 @@ async fn render(
             .map_or_else(|| tag.clone(), |candidate| candidate.native_name().to_owned());
         (format!("/settings/mails/{}/{tag}", kind.name()), name, tag == language)
     };
+    let mut preview = email.ok();
+    if let Some(email) = &mut preview
+        && let Some((end, _)) = email.text.char_indices().nth(MAX_PREVIEW_CHARS)
+    {
+        email.text.replace_range(end.., "…");
+    }
     let failed = !errors.is_empty();
     let template = EmailTemplatePage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
@@ -130,7 +138,7 @@ async fn render(
         input: redisplay(input, form, &errors),
         values: template_variables(kind, &layout.organisation),
         customised,
-        preview: email.ok(),
+        preview,
         layout: PageLayout { failed, ..layout },
         errors,
     };

@@ -83,6 +83,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let lang = request.lang();
     let typed = request.query_param(USER);
     let after = MessageId::parse(request.query_param("after")).ok();
+    let page_size = request.page.call.fit_rows(PAGE_SIZE);
     let template = request.read(|view| {
         let read_access = request.authorize_read(view, Permission::ReadUsers)?;
         let user = if typed.is_empty() { None } else { picker::find_user(read_access, typed)? };
@@ -92,11 +93,11 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             errors.push(USER, lang.text("sent-emails-unknown-user"));
             Some(Vec::new())
         } else {
-            outbox::list_recent_emails(view, request.realm(), id, after, PAGE_SIZE + 1, &request.caller)?
+            outbox::list_recent_emails(view, request.realm(), id, after, page_size + 1, &request.caller)?
         };
         let empty_text = lang.text(if emails.is_some() { "sent-emails-none" } else { "settings-aup-early" });
         let emails = emails.unwrap_or_default();
-        let last = emails.get(PAGE_SIZE - 1).filter(|_| emails.len() > PAGE_SIZE);
+        let last = emails.get(page_size - 1).filter(|_| emails.len() > page_size);
         let filter = id.map(|id| format!("&{USER}={id}")).unwrap_or_default();
         let input = FormInput {
             value: name.unwrap_or_else(|| typed.to_owned()),
@@ -112,7 +113,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             inputs: [input.into_picker(PickerKind::User)],
             errors,
             older_url: last.map(|email| format!("{PATH}?after={}{filter}", email.id)),
-            rows: emails.into_iter().take(PAGE_SIZE).map(|email| SentEmailRow::new(lang, email)).collect(),
+            rows: emails.into_iter().take(page_size).map(|email| SentEmailRow::new(lang, email)).collect(),
             empty_text,
         })
     });

@@ -42,6 +42,8 @@ fn description_key(name: &str) -> Option<&'static str> {
         "scope" => "token-preview-scope",
         "client_id" => "token-preview-client",
         "name" => "token-preview-name",
+        "given_name" => "token-preview-given-name",
+        "family_name" => "token-preview-family-name",
         "preferred_username" => "token-preview-user-name",
         "email" => "token-preview-email",
         "email_verified" => "token-preview-verified",

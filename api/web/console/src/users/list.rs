@@ -23,7 +23,6 @@ use super::export;
 use super::filter::{UserCategory, UserFilter};
 use super::group_filter::{self, GroupFilterForm};
 use super::list_row::{UserRow, UserRowDetails};
-use crate::page_limit::render_within_limit;
 
 /// The sort orders: name in the query string, field, whether it is reversed, and the message key for the label.
 const ORDERS: [(&str, ListField, bool, &str); 3] = [
@@ -115,8 +114,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     let call = &request.page.call;
     // Earlier releases link to the list with checkboxes by `choose`.
-    let max_rows = if call.query.has("choose") { pagination::MAX_SELECTABLE_ROWS } else { usize::MAX };
-    render_within_limit(pagination::page_size(call).min(max_rows), |rows| render(&request, rows)).await
+    let max_rows = if call.query.has("choose") { call.fit_rows(pagination::MAX_SELECTABLE_ROWS) } else { usize::MAX };
+    render(&request, pagination::page_size(call).min(max_rows)).await
 }
 
 async fn render(request: &AuthenticatedRequest, rows: usize) -> Result<Response, PageError> {

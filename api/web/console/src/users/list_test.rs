@@ -4,6 +4,7 @@ use woad_identity::users::admin_role::{self, Role, RoleHolder};
 use woad_identity::users::group::{self, NewGroup};
 use woad_identity::users::user::Provenance;
 use woad_identity::{Caller, GroupId, UserId};
+use woad_test_realm::cheap_password_hash;
 
 use super::testing::{ATLAS, fixture_with_atlas, user_url};
 use crate::testing::{ADA, BEN, Browser, ConsoleFixture, MIRA, PageExt as _, vo};
@@ -73,4 +74,23 @@ async fn long_values_shorten_pages_without_losing_rows() {
     assert_eq!(count_rows(&ada, "/people?rows=100", "after=", "<small><bdi>kkk").await, 100);
     assert_eq!(count_rows(&ada, "/history?rows=100", "after=", "> kkk").await, 100);
     assert_eq!(count_rows(&ada, &user_url(MIRA), "?groups=", ">ggg").await, 240);
+}
+
+#[tokio::test]
+async fn ordinary_values_fill_pages_in_every_language() {
+    let fixture = fixture_with_atlas();
+    for number in 60..160 {
+        let id = UserId([number; 16]);
+        fixture.insert_user(id, &format!("m.lindqvist{number}"), "Margareta Lindqvist", Some(&cheap_password_hash()));
+        fixture.run_operation(|tx| {
+            group::add_member(tx, &vo(), id, ATLAS, None, Provenance::Administrator, &Caller::system())
+        });
+    }
+    let ada = fixture.browser("ada");
+    for language in ["en", "de", "fr", "it"] {
+        for rows in [50, 100] {
+            let page = ada.send("GET", &format!("/people?rows={rows}"), &[("accept-language", language)], "").await;
+            assert_eq!(page.text.matches("<td class=\"lead\">").count(), rows, "{language}");
+        }
+    }
 }

@@ -85,7 +85,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<TokensP
     tokens.sort_by_cached_key(|ActiveRefreshToken { client, family, .. }| {
         (display_name(client).to_lowercase(), client.key.1.clone(), Reverse(family.row.created_ms))
     });
-    let shown: Vec<_> = tokens.iter().skip(PAGE.range(call).start).take(PAGE.size).collect();
+    let shown: Vec<_> = tokens.iter().take(PAGE.range(call).end).skip(PAGE.range(call).start).collect();
     let mut clients = Vec::new();
     for group in shown.chunk_by(|left, right| left.client.key == right.client.key) {
         let rows = group.iter().map(|token| TokenRow::new(lang, token)).collect::<Result<Vec<_>, _>>()?;

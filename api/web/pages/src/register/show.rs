@@ -28,6 +28,10 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     let lang = page_request.lang;
     let paragraphs = ["register-sent", "register-sent-nothing"].map(|key| plain(&lang.text(key)));
-    let message = PageMessage { title: lang.text("register-sent-title"), text: paragraphs.into(), next: None };
+    let message = PageMessage {
+        title: lang.text("register-sent-title"),
+        text: paragraphs.into(),
+        next: Some(("/register".to_owned(), lang.text("login-register"))),
+    };
     message::render(&page_request, StatusCode::OK, message).await
 }

@@ -2,6 +2,8 @@
 consent-title = Zugriff erlauben?
 consent-allow-client = Zugriff für { $client } erlauben?
 consent-details = Einzelheiten
+consent-scope-count = Scopes: { $count }
+consent-more-permissions = Weitere Berechtigungen: { $count }.
 consent-warn-registered = Diese Anwendung hat sich selbst registriert. { $organisation } hat sie nicht geprüft.
 consent-warn-document = Ihre Beschreibung wird von { $host } veröffentlicht.
 consent-warn-public = Ein Programm auf Ihrem eigenen Gerät kann niemand prüfen: Erlauben Sie den Zugriff nur, wenn Sie es gerade selbst gestartet haben.

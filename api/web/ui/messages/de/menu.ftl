@@ -22,6 +22,7 @@ question-back = Zurück
 
 kept-title = Sie wurden abgemeldet
 kept-text = Es wurde noch nichts gespeichert. Was Sie eingegeben haben, ist noch da.
+kept-too-long = Es wurde nichts gespeichert, und Ihre Eingabe war zu lang, um sie aufzubewahren. Bitte melden Sie sich an und geben Sie sie erneut ein.
 kept-login = In einem neuen Tab anmelden
 kept-on = Zurück zum Formular
 

@@ -102,7 +102,7 @@ policy-scopes-count =
         [one] 1 Berechtigung
        *[other] { $number } Berechtigungen
     }
-policy-scopes-search = Name oder Worte einer Berechtigung
+policy-scopes-search = Name oder Beschreibung
 policy-scopes-file = berechtigungen
 policy-scope-restricted = Nur die Administration gibt sie Anwendungen.
 policy-scope-default = Neue Anwendungen haben sie.

@@ -13,6 +13,7 @@ import-columns = Spalten
 import-columns-hint = Die erste Zeile benennt die Spalten. Nur user_name ist erforderlich; Gruppen müssen bereits existieren.
 import-example = Beispiel
 import-preview = Vorschau
+import-preview-again = Bei erneutem Import der Liste
 import-preview-lead = Prüfen Sie die Zeilen vor dem Import. Übersprungene Zeilen stehen zuerst.
 import-line = Zeile
 import-user = Benutzer

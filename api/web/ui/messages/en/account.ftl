@@ -1,11 +1,11 @@
 # The user's account page.
 account-title = Your account
-account-user-name = User name
+account-user-name = Username
 account-name = Name
 account-email = Email address
 account-email-change = Change email address
-account-email-text = A link is sent to the new address. Until you open it, your address remains { $address }.
-account-email-first = A link is sent to the address. Open it to confirm the address.
+account-email-text = We will send a link to the new address. Until you open it, your address remains { $address }.
+account-email-first = We will send a link to the address. Open it to confirm the address.
 account-email-new = New email address
 account-email-submit = Send the link
 account-email-sent = A link is on its way to { $address }. Open it within 24 hours.
@@ -41,7 +41,7 @@ account-identity-since = Added
 account-identity-remove = Remove
 
 account-key-add = Add an SSH key
-account-key-text = Servers that use this account accept the key when you connect with SSH.
+account-key-text = An SSH key lets you connect to servers that use this account.
 account-key-key = Your public key
 account-key-hint = Paste the contents of your .pub file, such as id_ed25519.pub.
 account-key-name = Name
@@ -113,7 +113,7 @@ password-short = The password is too short: it needs at least { $minimum } chara
 password-long = The password is too long.
 password-character = The password contains a character that cannot be typed.
 password-common = This password is too common. Choose another.
-password-personal = The password is too close to your user name or email address. Choose another.
+password-personal = The password is too close to your username or email address. Choose another.
 password-temporary = Choose a password that differs from the temporary one.
 password-pattern = The password does not follow the rules of { $organisation }.
 

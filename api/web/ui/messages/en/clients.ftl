@@ -14,7 +14,7 @@ clients-only-unused = Unused for 90 days
 clients-only-registered = Self-registered
 clients-only-approved = No consent page
 clients-count = { $count ->
-    [0] No application yet.
+    [0] No applications yet.
     [one] 1 application
    *[other] { $count } applications
 }
@@ -219,7 +219,7 @@ clients-saml-transient = Transient
 clients-saml-email = Verified email address
 clients-saml-username = Username
 clients-saml-attributes = Attributes
-clients-saml-attributes-hint = One a line, with its claim, such as memberOf=groups. Empty: uid, mail, displayName, givenName, sn and isMemberOf.
+clients-saml-attributes-hint = One attribute=claim pair per line, such as memberOf=groups. Leave it empty to send uid, mail, displayName, givenName, sn and isMemberOf.
 clients-saml-encrypt = Encrypt assertions
 clients-saml-encrypt-hint = Then only the application can read them, not the browser that carries them.
 client-page-page-owner-blocked = This owner can’t get tokens, so the client doesn’t get the scopes that its owners chose.

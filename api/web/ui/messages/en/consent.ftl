@@ -2,6 +2,8 @@
 consent-title = Allow access?
 consent-allow-client = Allow access for { $client }?
 consent-details = Details
+consent-scope-count = Scopes: { $count }
+consent-more-permissions = Further permissions: { $count }.
 consent-warn-registered = This application registered itself. { $organisation } has not reviewed it.
 consent-warn-document = Its description is published by { $host }.
 consent-warn-public = Nobody can verify a program on your own device: allow access only if you started it yourself just now.

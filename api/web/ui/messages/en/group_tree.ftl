@@ -11,7 +11,7 @@ tree-top-count =
     }
 tree-count =
     { $count ->
-        [0] There is no group here yet.
+        [0] No groups yet.
         [one] 1 group
        *[other] { $number } groups
     }
@@ -225,7 +225,7 @@ group-page-delete-first =
 group-page-deleted = { $group } is deleted.
 group-page-not-deleted = The group is still there: something below it has changed, or only an administrator can delete it.
 referrers-reject = It cannot be deleted while it is used here: { $list }.
-referrers-cascade = This also removes: { $list }.
+referrers-cascade = Deleting it also removes: { $list }.
 referrer-setting = setting { $name }
 referrer-source = identity source { $name }
 referrer-scope-policy = scope policy { $name }

@@ -1,17 +1,17 @@
 # The sign-in and sign-out pages.
 login-title = Sign in
 login-for = to continue to { $client }
-login-username = User name or email address
+login-username = Username or email address
 login-password = Password
 login-submit = Sign in
 login-or-password = or with a password
 login-or-provider = or with your institution
-login-rejected = The user name or password is incorrect, or the account cannot be used.
+login-rejected = The username or password is incorrect, or the account cannot be used.
 login-signed-out = You are signed out.
 login-password-set = Your password is set. You can sign in with it now.
 login-again = Please sign in again before you change how you sign in.
 login-over = Your sign-in has expired. Please start again.
-login-need-username = Enter your user name or email address.
+login-need-username = Enter your username or email address.
 login-need-password = Enter your password.
 login-forgot = Forgot your password? Ask { $contact } for a link.
 login-forgot-general = Forgot your password? Ask an administrator of { $organisation } for a link.

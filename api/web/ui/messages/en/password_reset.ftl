@@ -1,7 +1,7 @@
 # Password reset by email.
 forgotten-link = Forgot your password?
 forgotten-title = Forgot your password?
-forgotten-text = Enter your user name or email address, and we will email you a link to choose a new password.
+forgotten-text = Enter your username or email address, and we will email you a link to choose a new password.
 forgotten-submit = Send me the link
 forgotten-expired = This form has expired. Please send it again.
 forgotten-sent-title = Check your email

@@ -102,7 +102,7 @@ policy-scopes-count =
         [one] 1 scope
        *[other] { $number } scopes
     }
-policy-scopes-search = Scope name or description
+policy-scopes-search = Find a scope
 policy-scopes-file = scopes
 policy-scope-restricted = Only administrators can assign it to applications.
 policy-scope-default = New applications get it by default.
@@ -130,7 +130,7 @@ policy-scope-done = Saved: { $scope }
 policy-scope-done-deleted = Deleted: { $scope }
 
 # Token exchange policies.
-policy-exchange-intro = A service can exchange a token that it received for its own, to act for the same user, only if a policy permits it. The most specific policy applies. Between equally specific policies, deny wins.
+policy-exchange-intro = A service can exchange a user’s token for one of its own, to act for that user, only if a policy permits it. The most specific policy applies. Between equally specific policies, deny wins.
 policy-exchange-all-may = Every application may exchange tokens of { $from }.
 policy-exchange-all-not = No application may exchange tokens of { $from }.
 policy-exchange-one-may = { $to } may exchange tokens of { $from }.
@@ -185,7 +185,7 @@ policy-explain-ended = The account has expired.
 policy-explain-password = A new password has to be chosen first.
 policy-explain-unsigned = The acceptable use policy has to be signed first.
 policy-explain-factor = The user has to sign in with a second factor first.
-policy-explain-restricted = Access is restricted, and none of the required groups or roles is held.
+policy-explain-restricted = Access is restricted, and they have none of the required groups or roles.
 policy-explain-profile = The profile has to be completed first.
 policy-explain-too-large = The token would be too large: ask for fewer scopes.
 policy-explain-custom-claim = A custom claim cannot be computed.

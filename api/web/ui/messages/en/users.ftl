@@ -5,8 +5,8 @@ users-new = Add user
 users-import = Import
 users-invite = Invite users
 users-cancel = Cancel
-users-search = Name, email or certificate subject
-users-search-names = Name or user name
+users-search = Name, email or certificate
+users-search-names = Name or username
 users-filter = User categories
 users-only-expired = Expired
 users-only-all = All
@@ -48,7 +48,7 @@ users-status-delayed = Temporarily locked
 users-status-aup = Policy not accepted
 users-status-action = Action required
 users-status-no-method = Not set up
-users-by-user-name = By user name
+users-by-user-name = By username
 users-by-newest = Newest first
 
 users-pick = Select { $name }
@@ -286,7 +286,7 @@ user-means-revoke-role = This signs them out everywhere.
 user-means-sign-again = Until then, they get no new sessions or tokens.
 user-means-attribute = Applications may see it.
 user-means-delete = This can't be undone. The audit log keeps the account's events.
-user-means-erase = This can't be undone. Names, addresses and all other personal data are removed, also from the audit log and from queued emails. The user name can't be reused.
+user-means-erase = This can't be undone. Names, addresses and all other personal data are removed, also from the audit log and from queued emails. The username can't be reused.
 user-loses-groups =
     { $count ->
         [one] 1 group loses a member.
@@ -345,7 +345,7 @@ user-not-active = The account is suspended or has expired, so no link would work
 user-not-emailed = The email can't be sent. Show the link instead, and pass it on.
 user-not-ruled = There is no acceptable use policy.
 user-not-possible = This value is not valid. Please check it.
-user-name-taken = Another user has this user name.
+user-name-taken = Another user has this username.
 user-email-taken = Another user has this email address.
 
 user-link-title = Password link for { $name }
@@ -364,7 +364,7 @@ user-program = Service account
 user-new-submit = Create user
 user-new-lead = The user chooses their own password through a link.
 user-new-user-name-hint = Leave empty to derive it from the email address.
-user-new-need-user-name = No user name can be derived from this email address. Please enter one.
+user-new-need-user-name = No username can be derived from this email address. Please enter one.
 user-new-link = Password link
 user-new-email = Send by email
 user-new-show = Show it to me

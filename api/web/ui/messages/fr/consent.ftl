@@ -2,6 +2,8 @@
 consent-title = Autoriser l’accès ?
 consent-allow-client = Autoriser { $client } à accéder à votre compte ?
 consent-details = Détails
+consent-scope-count = Scopes : { $count }
+consent-more-permissions = Autres autorisations : { $count }.
 consent-warn-registered = Cette application s’est déclarée elle-même. { $organisation } ne l’a pas vérifiée.
 consent-warn-document = Sa description est publiée par { $host }.
 consent-warn-public = Personne ne peut vérifier un programme installé sur votre propre appareil : n’autorisez l’accès que si vous venez de le lancer vous-même.

@@ -22,6 +22,7 @@ question-back = Retour
 
 kept-title = Votre session est terminée
 kept-text = Rien n’a encore été enregistré. Votre saisie est toujours là.
+kept-too-long = Rien n’a été enregistré, et votre saisie était trop longue pour être conservée. Connectez-vous et recommencez.
 kept-login = Se connecter dans un nouvel onglet
 kept-on = Revenir au formulaire
 

@@ -102,7 +102,7 @@ policy-scopes-count =
         [one] { $number } scope
        *[other] { $number } scopes
     }
-policy-scopes-search = Nom ou description d’un scope
+policy-scopes-search = Nom ou description
 policy-scopes-file = scopes
 policy-scope-restricted = Seuls les administrateurs le donnent aux applications.
 policy-scope-default = Les nouvelles applications l’ont.

@@ -13,6 +13,7 @@ import-columns = Colonnes
 import-columns-hint = La première ligne nomme les colonnes. Seule user_name est requise, et les groupes doivent déjà exister.
 import-example = Exemple
 import-preview = Aperçu
+import-preview-again = Si vous réimportez la liste
 import-preview-lead = Vérifiez les lignes avant de les importer. Les lignes ignorées figurent en premier.
 import-line = Ligne
 import-user = Utilisateur

@@ -2,6 +2,8 @@
 consent-title = Consentire l’accesso?
 consent-allow-client = Consentire a { $client } di accedere al Suo account?
 consent-details = Dettagli
+consent-scope-count = Scope: { $count }
+consent-more-permissions = Altre autorizzazioni: { $count }.
 consent-warn-registered = Questa applicazione si è registrata da sola. { $organisation } non l’ha verificata.
 consent-warn-document = La sua descrizione è pubblicata da { $host }.
 consent-warn-public = Nessuno può verificare un programma sul Suo dispositivo: consenta l’accesso solo se lo ha appena avviato Lei.

@@ -102,7 +102,7 @@ policy-scopes-count =
         [one] 1 scope
        *[other] { $number } scope
     }
-policy-scopes-search = Nome o descrizione di uno scope
+policy-scopes-search = Nome o descrizione
 policy-scopes-file = scope
 policy-scope-restricted = Solo gli amministratori lo danno alle applicazioni.
 policy-scope-default = Le nuove applicazioni lo hanno.

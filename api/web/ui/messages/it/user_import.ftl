@@ -13,6 +13,7 @@ import-columns = Colonne
 import-columns-hint = La prima riga indica le colonne. Solo user_name è obbligatoria e i gruppi devono già esistere.
 import-example = Esempio
 import-preview = Anteprima
+import-preview-again = Se importa di nuovo l’elenco
 import-preview-lead = Controlli le righe prima di importarle. Quelle saltate sono elencate per prime.
 import-line = Riga
 import-user = Utente

@@ -18,7 +18,7 @@ use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
-use woad_ui::{client_summary, page, time_format, urls};
+use woad_ui::{client_summary, long_text, page, time_format, urls};
 
 use super::{FILES, MAX_EDITABLE_BYTES, example, find_file, fits_editor, list};
 use crate::clients;
@@ -131,7 +131,8 @@ pub(super) async fn render(
         })
     });
     let message = match template.await? {
-        Ok(template) => {
+        Ok(mut template) => {
+            long_text::fit_texts(lang, &mut template.inputs);
             return Ok(page::render_console(
                 if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST },
                 &template,

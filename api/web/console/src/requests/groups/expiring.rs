@@ -15,7 +15,7 @@ use woad_ui::expiry_date::parse_end_of_day;
 use woad_ui::menu::MenuSection;
 
 use crate::path::GroupPath;
-use crate::requests::tabs::{TabLink, build_tabs};
+use crate::requests::tabs::{RequestsTab, TabLink, build_tabs};
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::input::FormInput;
@@ -92,7 +92,8 @@ fn build_page(
 ) -> Result<Option<ExpiringMembershipsPage>, AbortError> {
     let lang = request.lang();
     let form = request.form();
-    let Some(expiring) = list_expiring(view, request.realm(), group, PAGE_SIZE, &request.caller)? else {
+    let page_size = request.page.call.fit_rows(PAGE_SIZE);
+    let Some(expiring) = list_expiring(view, request.realm(), group, page_size, &request.caller)? else {
         return Ok(None);
     };
     let rows = expiring.members.into_iter().map(|(expiry_ms, user)| ExpiringMemberRow {
@@ -104,7 +105,7 @@ fn build_page(
     });
     let layout = request.layout(view, MenuSection::Requests)?;
     Ok(Some(ExpiringMembershipsPage {
-        tabs: build_tabs(request, view, None)?,
+        tabs: build_tabs(request, view, Some(RequestsTab::Groups))?,
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         signed_in_user_id: request.user_id().to_string(),
         layout,
@@ -115,7 +116,7 @@ fn build_page(
         errors: FormErrors::empty(),
         count: lang.with("group-ends-count", "count", expiring.count),
         rows: rows.collect(),
-        has_more: expiring.count > PAGE_SIZE,
+        has_more: expiring.count > page_size,
         end_time_input: FormInput {
             value: form.get(EXPIRY_FIELD).unwrap_or_default().to_owned(),
             hint: lang.text("group-requests-ends-hint"),

@@ -161,8 +161,9 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRe
     }
     let count =
         lang.with(if search.is_empty() { "group-requests-count" } else { "group-requests-found" }, "count", rows.len());
-    let has_more = rows.len() > MAX_ROWS;
-    rows.truncate(MAX_ROWS);
+    let page_size = request.page.call.fit_rows(MAX_ROWS);
+    let has_more = rows.len() > page_size;
+    rows.truncate(page_size);
     let field_value = |name: &str| page_request.call.form.get(name).unwrap_or_default().to_owned();
     let layout = request.layout(view, MenuSection::Requests)?;
     Ok(GroupRequestsPage {

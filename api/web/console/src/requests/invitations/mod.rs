@@ -20,8 +20,9 @@ const PAGE_SIZE: usize = 20;
 
 /// Returns the requested page of a list, and the links to the other pages.
 fn paginate<T>(request: &AuthenticatedRequest, items: Vec<T>) -> (Vec<T>, Pagination) {
+    let page_size = request.page.call.fit_rows(PAGE_SIZE);
     let start = request.query_param("after").parse().ok().filter(|start| *start < items.len()).unwrap_or(0);
-    let next = (start + PAGE_SIZE < items.len()).then(|| (start + PAGE_SIZE).to_string());
+    let next = (start + page_size < items.len()).then(|| (start + page_size).to_string());
     let paging = Pagination::from_cursor(&request.page.call, next.as_deref());
-    (items.into_iter().skip(start).take(PAGE_SIZE).collect(), paging)
+    (items.into_iter().skip(start).take(page_size).collect(), paging)
 }

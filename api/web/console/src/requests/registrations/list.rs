@@ -73,7 +73,8 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Registr
     let key = if search.is_empty() { "requests-count" } else { "requests-found" };
     let count = lang.with(key, "count", pending.len());
     let offset = request.query_param(AFTER).parse::<usize>().unwrap_or_default();
-    let end = offset.saturating_add(PAGE_SIZE);
+    let page_size = request.page.call.fit_rows(PAGE_SIZE);
+    let end = offset.saturating_add(page_size);
     let next = (pending.len() > end).then(|| {
         let mut query = Serializer::new(String::new());
         query.append_pair(AFTER, &end.to_string());
@@ -82,7 +83,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Registr
         }
         format!("/requests?{}", query.finish())
     });
-    let visible = pending.into_iter().skip(offset).take(PAGE_SIZE);
+    let visible = pending.into_iter().skip(offset).take(page_size);
     let rows =
         visible.map(|stored| RegistrationRow::new(page_request, view, registration::resolve(view, stored)?, caller));
     let layout = request.layout(view, MenuSection::Requests)?;

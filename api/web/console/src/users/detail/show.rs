@@ -22,7 +22,6 @@ use super::{
     account_sections, authentication_sections, email_section, group_and_role_sections, href, is_allowed, load_user,
     user_label,
 };
-use crate::page_limit::render_within_limit;
 use crate::path::IdPath;
 
 /// The maximum number of rows that a section shows at a time.
@@ -118,7 +117,7 @@ pub(in crate::users) async fn show(
 ) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_page(services, call).await?;
     let user = load_user(&request, &path).await?;
-    render_within_limit(MAX_SECTION_ROWS, |max_rows| render(&request, &user, max_rows)).await
+    render(&request, &user, request.page.call.fit_rows(MAX_SECTION_ROWS)).await
 }
 
 async fn render(

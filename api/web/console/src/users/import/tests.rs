@@ -46,7 +46,7 @@ async fn preview_explains_each_row_and_import_does_exactly_that() {
         "Import 2 users",
         "Expires on 31 December 2040",
         "but a different email address",
-        "Line 2 has the same user name.",
+        "Line 2 has the same username.",
         "The group “<i>” does not exist.",
         "The value of “email” is invalid.",
         "invalid or ambiguous",
