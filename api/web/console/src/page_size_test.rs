@@ -168,6 +168,10 @@ async fn client_with_many_scopes_groups_and_addresses_can_be_edited() {
         assert_fits(&ada.get(path).await, expected);
         assert_eq!(edit(&ada, path, &[("client_name", "Sky 2"), ("act", "")]).await.status, 303, "{path}");
     }
+    assert!(
+        !ada.get("/applications/sky/change").await.text.contains("maxlength=\"8192\""),
+        "pasted lists are never cut"
+    );
     let after = load();
     assert_eq!((after.client_name.as_str(), after.access_group_ids().count()), ("Sky 2", 100));
     assert_eq!((after.scope, after.redirect_uris), (before.scope, before.redirect_uris));

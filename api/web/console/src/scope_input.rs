@@ -1,30 +1,27 @@
 //! Splits typed or pasted text into scopes. A scope may contain a comma or a semicolon, so not every one is a separator.
 
-use woad_admin_api::scope_list::has_separating_comma;
+const SEPARATORS: [char; 2] = [',', ';'];
 
 /// Returns the scopes in a text. A word that is one of the `stored` scopes is never split, so that saving a form does
 /// not change a scope that the user did not edit.
-pub(crate) fn split_scopes<'a>(text: &'a str, stored: &[impl AsRef<str>]) -> Vec<&'a str> {
-    let is_stored = |word: &str| stored.iter().any(|scope| scope.as_ref() == word);
-    let split =
-        |word: &'a str| if is_stored(word) { vec![word] } else { split_word(word.trim_end_matches([',', ';'])) };
-    text.split_whitespace().flat_map(split).filter(|scope| !scope.is_empty()).collect()
-}
-
-/// Splits a word at its commas, except at those that continue a path.
-fn split_word(word: &str) -> Vec<&str> {
+///
+/// Returns `None` if a separator could also belong to a path, as in `storage.read:/a,b`. A wrong guess would either
+/// widen the path or lose a scope.
+pub(crate) fn split_scopes<'a>(text: &'a str, stored: &[impl AsRef<str>]) -> Option<Vec<&'a str>> {
+    let has_path = |scope: &&str| scope.contains(":/");
     let mut scopes = Vec::new();
-    let mut start = 0;
-    for (position, _) in word.match_indices(',') {
-        let scope = word.get(start..position).unwrap_or_default();
-        let next = word.get(position + 1..).and_then(|rest| rest.split(',').next()).unwrap_or_default();
-        if !scope.contains(":/") || next.contains(":/") || has_separating_comma(&format!(",{next}")) {
-            scopes.push(scope);
-            start = position + 1;
+    for word in text.split_whitespace() {
+        if stored.iter().any(|scope| scope.as_ref() == word) {
+            scopes.push(word);
+            continue;
         }
+        let parts = word.split(SEPARATORS).filter(|part| !part.is_empty());
+        if !parts.clone().skip_while(|part| !has_path(part)).all(|part| has_path(&part)) {
+            return None;
+        }
+        scopes.extend(parts);
     }
-    scopes.extend(word.get(start..));
-    scopes
+    Some(scopes)
 }
 
 #[cfg(test)]
@@ -32,15 +29,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn commas_separate_scopes_except_in_paths_and_stored_scopes() {
+    fn separators_split_new_words_unless_they_may_belong_to_a_path() {
         for (text, expected) in [
-            ("a,b; c,\r\nd", "a b c d"),
-            ("storage.read:/a,b", "storage.read:/a,b"),
-            ("storage.read:/a,b,storage.modify:/a,b,openid", "storage.read:/a,b storage.modify:/a,b openid"),
-            ("beam:/north,beam:/south", "beam:/north beam:/south"),
-            ("storage.read:/a,email storage.read:/b,email", "storage.read:/a,email storage.read:/b email"),
+            ("a,b; c;d,\r\ne", Some("a b c d e")),
+            ("openid,beam:/north;beam:/south, email", Some("openid beam:/north beam:/south email")),
+            ("storage.read:/a,email", Some("storage.read:/a,email")),
+            ("storage.read:/b,email", None),
+            ("storage.read:/a,,b", None),
         ] {
-            assert_eq!(split_scopes(text, &["storage.read:/a,email"]).join(" "), expected);
+            let scopes = split_scopes(text, &["storage.read:/a,email"]);
+            assert_eq!(scopes.map(|scopes| scopes.join(" ")).as_deref(), expected, "{text}");
         }
     }
 }

@@ -9,6 +9,8 @@ use crate::picker::{PickerKind, PickerState};
 
 /// A form carries the fingerprint of an original value that is longer than this many bytes.
 const MAX_ORIGINAL_BYTES: usize = 256;
+/// A text area that takes this many characters is meant for pasted lists or documents.
+const MIN_DOCUMENT_LENGTH: usize = 4_096;
 
 /// The kind of control that a field uses.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -160,6 +162,13 @@ impl FormInput {
             InputKind::Picker(state) => Some(state),
             _ => None,
         }
+    }
+
+    /// Returns the length that the browser enforces. It cuts pasted text without notice, so the length of a text area for
+    /// lists or documents is left to the server, which reports its limit.
+    #[must_use]
+    pub fn browser_max_length(&self) -> Option<usize> {
+        (self.kind != InputKind::TextArea || self.max_length < MIN_DOCUMENT_LENGTH).then_some(self.max_length)
     }
 
     /// Returns the number of visible rows of a text area, so that long text can be read without much scrolling.

@@ -25,8 +25,8 @@ const MAX_HTML_BYTES: usize = 70 * 1024;
 const MAX_PICKER_HTML_BYTES: usize = 20 * 1024;
 /// The approximate size of a chip, apart from the four copies of its value.
 const CHIP_HTML_BYTES: usize = 330;
-/// The start of a placeholder, which ends with `]` or with its line.
-const PLACEHOLDER_START: &str = "[woad:text";
+/// The first word of a placeholder, which is enclosed in square brackets. It is recognised without them too.
+const PLACEHOLDER: &str = "woad:text";
 /// The prefix of the hidden field with a compressed text.
 const COMPRESSED_PREFIX: &str = "compressed-";
 
@@ -59,7 +59,7 @@ pub(crate) fn fit_hidden_fields(fields: &mut Vec<(String, String)>) -> bool {
         for (name, value) in fields.iter_mut().filter(|(name, _)| is_multiple(name)) {
             if let Some(compressed) = compress(value) {
                 compressed_fields.push((format!("{COMPRESSED_PREFIX}{name}"), compressed));
-                *value = format!("{PLACEHOLDER_START}]");
+                *value = format!("[{PLACEHOLDER}]");
             }
         }
         fields.extend(compressed_fields);
@@ -67,21 +67,33 @@ pub(crate) fn fit_hidden_fields(fields: &mut Vec<(String, String)>) -> bool {
     fits(fields)
 }
 
-/// Replaces each placeholder with its text. Returns `None` if a compressed text is not valid.
+/// Replaces each placeholder with its text. Returns `None` if that text is missing or not valid.
 pub(crate) fn expand_placeholders(form: &Form) -> Option<Form> {
     let mut fields = Vec::new();
     for (name, value) in form.parameters().iter().filter(|(name, _)| !name.starts_with(COMPRESSED_PREFIX)) {
-        let compressed = form.get(&format!("{COMPRESSED_PREFIX}{name}")).filter(|_| is_multiple(name));
-        let expanded = match (compressed, value.split_once(PLACEHOLDER_START)) {
-            (Some(compressed), Some((before, rest))) => {
+        let expanded = match value.split_once(PLACEHOLDER).filter(|_| is_multiple(name)) {
+            Some((before, rest)) => {
+                let text = decompress(form.get(&format!("{COMPRESSED_PREFIX}{name}"))?)?;
                 let after = rest.trim_start_matches(|c| !matches!(c, ']' | '\r' | '\n'));
-                format!("{before}{}{}", decompress(compressed)?, after.strip_prefix(']').unwrap_or(after))
+                join_lines([before.trim_end_matches('['), &text, after.trim_start_matches(']')])
             }
-            _ => value.clone(),
+            None => value.clone(),
         };
         fields.push((name.clone(), expanded));
     }
     Some(Form::from_pairs_unchecked(fields))
+}
+
+/// Concatenates texts so that each starts on a new line.
+fn join_lines(texts: [&str; 3]) -> String {
+    let mut joined = String::new();
+    for text in texts.into_iter().filter(|text| !text.is_empty()) {
+        if !joined.is_empty() && !joined.ends_with('\n') && !text.starts_with(['\r', '\n']) {
+            joined.push('\n');
+        }
+        joined.push_str(text);
+    }
+    joined
 }
 
 /// Returns `None` if the result would be no smaller than the escaped text.
@@ -114,7 +126,9 @@ impl FormInput {
         input
     }
 
-    fn has_too_many_chips(&self) -> bool {
+    /// Returns whether the field is a picker that is shown as a text area.
+    #[must_use]
+    pub fn has_too_many_chips(&self) -> bool {
         let chips = split_values(&self.value).map(|value| CHIP_HTML_BYTES + 4 * value.len());
         self.picker_state().is_some() && is_multiple(&self.id) && chips.sum::<usize>() > MAX_PICKER_HTML_BYTES
     }
@@ -126,7 +140,7 @@ impl FormInput {
     fn compress_text(&mut self, lang: Lang) {
         if let Some(compressed) = compress(&self.value).filter(|_| self.compressed_value.is_none()) {
             let label = lang.with("common-long-text", "size", self.value.len().div_ceil(1024));
-            self.value = format!("{PLACEHOLDER_START} {label}]");
+            self.value = format!("[{PLACEHOLDER} {label}]");
             self.hint = lang.text("common-long-text-hint");
             self.compressed_value = Some(compressed);
         }
@@ -171,8 +185,8 @@ mod tests {
             let shown = text_area(&text).fit_text(lang).into_owned();
             let compressed = shown.compressed_value.unwrap();
             assert_eq!(submit(&shown.value, &compressed).unwrap(), text);
-            assert_eq!(submit(&format!("a {}\r\nb", shown.value), &compressed).unwrap(), format!("a {text}\r\nb"));
-            assert_eq!(submit("[woad:text cut\nb", &compressed).unwrap(), format!("{text}\nb"));
+            assert_eq!(submit(&format!("a {}\r\nb", shown.value), &compressed).unwrap(), format!("a \n{text}\r\nb"));
+            assert_eq!(submit("woad:text cut\nb", &compressed).unwrap(), format!("{text}\nb"));
             assert_eq!(submit("new", &compressed).unwrap(), "new");
         }
     }
@@ -180,9 +194,10 @@ mod tests {
     #[test]
     fn compressed_text_has_the_limits_of_a_form() {
         for text in ["a".repeat(MAX_UPLOAD_BYTES + 1), "\0".repeat(100)] {
-            assert_eq!(submit(PLACEHOLDER_START, &compress(&text).unwrap()), None);
+            assert_eq!(submit(PLACEHOLDER, &compress(&text).unwrap()), None);
         }
-        assert_eq!(submit(PLACEHOLDER_START, "AAAA"), None);
+        assert_eq!(submit(PLACEHOLDER, "AAAA"), None);
+        assert!(expand_placeholders(&Form::parse(b"lines-text=[woad:text]").unwrap()).is_none());
     }
 
     #[test]

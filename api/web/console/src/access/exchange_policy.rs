@@ -70,7 +70,7 @@ fn to_form_fields(fields: &ExchangePolicyFields) -> Vec<(&'static str, String)> 
 }
 
 /// Parses the scope rules from a form.
-fn parse_scope_rules(form: &Form) -> Vec<ScopeRule> {
+fn parse_scope_rules(lang: Lang, form: &Form) -> Result<Vec<ScopeRule>, FormErrors> {
     let parse_rule = |line: &str| {
         let mut parts = line.splitn(3, ' ');
         let rule = PolicyRule::from_name(parts.next()?)?;
@@ -78,11 +78,11 @@ fn parse_scope_rules(form: &Form) -> Vec<ScopeRule> {
         Some(ScopeRule { rule, matching, scope: parts.next()?.to_owned() })
     };
     if let Some(rules) = form.get(RULES) {
-        return rules.lines().filter_map(parse_rule).collect();
+        return Ok(rules.lines().filter_map(parse_rule).collect());
     }
     let matching = form.get(MATCHING).and_then(MatchingPolicy::from_name).unwrap_or(MatchingPolicy::Equal);
-    let scopes = parse_scopes(form, matching, &[]).unwrap_or_default().into_iter();
-    scopes.map(|scope| ScopeRule { rule: PolicyRule::Permit, matching, scope }).collect()
+    let scopes = parse_scopes(lang, form, matching, &[])?.unwrap_or_default().into_iter();
+    Ok(scopes.map(|scope| ScopeRule { rule: PolicyRule::Permit, matching, scope }).collect())
 }
 
 fn unknown_client_error(lang: Lang, field: &'static str, text: &str) -> FormErrors {
@@ -107,7 +107,7 @@ fn parse_form(lang: Lang, form: &Form) -> Result<ExchangePolicyFields, FormError
         rule: rule.ok_or_else(|| FormErrors::single(RULE, lang.text("policy-choose")))?,
         destination: parse_selector(lang, form, TO, TO_SCOPE)?,
         origin: parse_selector(lang, form, FROM, FROM_SCOPE)?,
-        scopes: parse_scope_rules(form),
+        scopes: parse_scope_rules(lang, form)?,
     })
 }
 

@@ -34,7 +34,7 @@ async fn exchange_policy_shows_all_scopes_of_a_pasted_list() {
 }
 
 #[tokio::test]
-async fn editing_the_note_keeps_a_scope_that_contains_a_comma() {
+async fn scope_with_a_comma_survives_an_edit_and_an_undo() {
     let fixture = ConsoleFixture::new();
     let fields = PolicyFields { scopes: Some(vec!["storage.read:/a,email".to_owned()]), ..PolicyFields::permit_all() };
     fixture.run_operation(|tx| scope_policy::create(tx, &vo(), &fields, &Caller::system()));
@@ -43,5 +43,12 @@ async fn editing_the_note_keeps_a_scope_that_contains_a_comma() {
     let path = super::scope_policies::href(last.key.1);
     assert_eq!(save(&ada, &path, &ada.get(&path).await, &[("note", "Checked"), ("act", "")]).await.status, 303);
     let saved = fixture.read_as_system(|reader| reader.policies()).pop().unwrap().row;
-    assert_eq!((saved.description.as_str(), saved.scopes), ("Checked", last.row.scopes));
+    assert_eq!((saved.description.as_str(), saved.scopes), ("Checked", last.row.scopes.clone()));
+
+    let ambiguous =
+        save(&ada, &path, &ada.get(&path).await, &[("lines-scopes", "storage.read:/b,c"), ("act", "")]).await;
+    assert!(ambiguous.status == 400 && ambiguous.contains_text("Put each scope on its own line."));
+    let replaced = save(&ada, &path, &ada.get(&path).await, &[("lines-scopes", "phone"), ("act", "")]).await;
+    assert_eq!(ada.submit_form_to(&path, &ada.get(replaced.location()).await, &path, &[]).await.status, 303);
+    assert_eq!(fixture.read_as_system(|reader| reader.policies()).pop().unwrap().row.scopes, last.row.scopes);
 }

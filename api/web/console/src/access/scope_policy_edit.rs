@@ -56,6 +56,7 @@ pub(super) fn to_form_fields(fields: &PolicyFields) -> Vec<(&'static str, String
         subject,
         (scope_policy_form::ATTRIBUTE, scope_policy_form::format_condition(fields)),
         (SCOPES, fields.scopes.clone().unwrap_or_default().join("\n")),
+        (scope_policy_form::VERBATIM, "true".to_owned()),
         (MATCHING, fields.matching.name().to_owned()),
         (scope_policy_form::BLOCK_PARENTS, scope_policy_form::block_parents_value(fields)),
         (NOTE, fields.description.clone()),

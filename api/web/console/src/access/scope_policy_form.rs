@@ -27,6 +27,8 @@ pub(super) const USER: &str = "for-user";
 /// The field in which the form of release 0.3 specifies either a group or a user.
 const LEGACY_SUBJECT: &str = "whom";
 pub(super) const SCOPES: &str = "lines-scopes";
+/// The field with which an undo button says that each line of [`SCOPES`] is exactly one scope.
+pub(super) const VERBATIM: &str = "verbatim";
 pub(super) const MATCHING: &str = "matching";
 pub(super) const NOTE: &str = "note";
 pub(super) const ATTRIBUTE: &str = "attribute";
@@ -123,22 +125,23 @@ pub(super) fn build_inputs(lang: Lang, form: &Form, stored: Option<(&PolicyField
     [rule_input(lang, fields.rule), selected].map(refill).into_iter().chain(subjects).chain(details).collect()
 }
 
-fn split_line<'a>(line: &'a str, stored: &[String]) -> Vec<&'a str> {
-    let scopes = split_scopes(line, stored);
-    // A line of only separators must not yield an empty list, which means all scopes.
-    if scopes.is_empty() { vec![line] } else { scopes }
-}
-
 /// Parses the submitted scopes, separated by line breaks or spaces. Patterns may contain spaces and are split by line
 /// only. `None` means all scopes.
-pub(super) fn parse_scopes(form: &Form, matching: MatchingPolicy, stored: &[String]) -> Option<Vec<String>> {
-    let lines = form.get(SCOPES).unwrap_or_default().lines().map(trim).filter(|line| !line.is_empty());
-    let scopes: Vec<String> = if matching == MatchingPolicy::Regexp {
-        lines.map(str::to_owned).collect()
-    } else {
-        lines.flat_map(|line| split_line(line, stored)).map(str::to_owned).collect()
-    };
-    (!scopes.is_empty()).then_some(scopes)
+pub(super) fn parse_scopes(
+    lang: Lang,
+    form: &Form,
+    matching: MatchingPolicy,
+    stored: &[String],
+) -> Result<Option<Vec<String>>, FormErrors> {
+    let is_split_by_line = matching == MatchingPolicy::Regexp || form.has(VERBATIM);
+    let mut scopes = Vec::new();
+    for line in form.get(SCOPES).unwrap_or_default().lines().map(trim).filter(|line| !line.is_empty()) {
+        let parts = if is_split_by_line { Some(vec![line]) } else { split_scopes(line, stored) };
+        let parts = parts.ok_or_else(|| FormErrors::single(SCOPES, lang.text("policy-ambiguous-scopes")))?;
+        // A line of only separators must not yield an empty list, which means all scopes.
+        scopes.extend(if parts.is_empty() { vec![line] } else { parts });
+    }
+    Ok((!scopes.is_empty()).then(|| scopes.into_iter().map(str::to_owned).collect()))
 }
 
 /// Resolves the user or group to which the submitted policy applies.
@@ -191,7 +194,10 @@ pub(super) async fn parse(
     let description = trim(form.get(NOTE).unwrap_or_default()).to_owned();
     let attribute =
         form.get(ATTRIBUTE).map(trim).filter(|text| !text.is_empty()).map(PolicyFields::parse_attribute_condition);
-    let scopes = parse_scopes(form, matching, stored_scopes);
+    let scopes = match parse_scopes(lang, form, matching, stored_scopes) {
+        Ok(scopes) => scopes,
+        Err(invalid) => return Ok(Err(invalid)),
+    };
     let block_parents = form.get(BLOCK_PARENTS) == Some("true");
     Ok(Ok(PolicyFields { description, rule, matching, selector, attribute, scopes, block_parents }))
 }
@@ -240,15 +246,4 @@ pub(super) fn to_form_errors(lang: Lang, fields: &PolicyFields, error: &CreatePo
         }
     };
     FormErrors::single(field, lang.text(key))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::split_line;
-
-    #[test]
-    fn only_separating_commas_split_a_line() {
-        assert_eq!(split_line("openid,profile storage.read:/a,b,", &[]), ["openid", "profile", "storage.read:/a,b"]);
-        assert_eq!(split_line(",", &[]), [","]);
-    }
 }

@@ -119,8 +119,9 @@ impl ClientSetting {
 
     /// Returns the message key for a value that cannot be parsed.
     pub(super) const fn parse_error_key(&self) -> &'static str {
-        match self.kind {
-            Number => "clients-wrong-number",
+        match (self.target, self.kind) {
+            (OtherScopes, _) => "policy-ambiguous-scopes",
+            (_, Number) => "clients-wrong-number",
             _ => "clients-wrong-span",
         }
     }
@@ -170,7 +171,7 @@ impl ClientSetting {
                 let mut scope_names: Vec<&str> = scope_names.into_iter().filter(is_retained).collect();
                 match self.target {
                     Scope(own_scope) if is_set && !scope_names.contains(&own_scope) => scope_names.push(own_scope),
-                    OtherScopes => scope_names.extend(split_scopes(entered_text, &scopes(current))),
+                    OtherScopes => scope_names.extend(split_scopes(entered_text, &scopes(current))?),
                     _ => {}
                 }
                 let scope_names = scope_names.join(" ");
@@ -245,6 +246,19 @@ mod tests {
         assert_eq!(write(Scope("email"), "true", &mut to), "openid profile storage.read:/a email");
         assert_eq!(write(Scope("profile"), "", &mut to), "openid storage.read:/a email");
         assert_eq!(write(OtherScopes, "storage.read:/b, phone", &mut to), "openid email storage.read:/b phone");
-        assert_eq!(write(OtherScopes, "storage.read:/a,b\nphone", &mut to), "openid email storage.read:/a,b phone");
+    }
+
+    #[test]
+    fn path_with_a_comma_is_kept_or_rejected_but_never_widened() {
+        let current = json!({"scope": "storage.read:/a,b"});
+        let setting = ClientSetting { target: OtherScopes, kind: Lines, label: "", hint: "", applies_to: |_| true };
+        let write = |entered_text| {
+            let mut to = ClientJson::new();
+            setting
+                .write(entered_text, &mut to, current.as_object().unwrap(), JwtProfile::Iam)
+                .and_then(|()| to.remove("scope"))
+        };
+        assert_eq!(write("storage.read:/a,b\nphone"), Some(json!("storage.read:/a,b phone")));
+        assert_eq!(write("storage.read:/c,d"), None);
     }
 }

@@ -46,6 +46,9 @@ pub(crate) async fn populate(request: &AuthenticatedRequest, inputs: &mut [FormI
     let call = &request.page.call;
     let submitted = if call.parts.method == Method::POST { &call.form } else { &call.query };
     for input in inputs {
+        if input.has_too_many_chips() {
+            continue;
+        }
         let InputKind::Picker(state) = &mut input.kind else { continue };
         let kind = state.kind;
         let mut values: Vec<&str> = split_values(&input.value).collect();

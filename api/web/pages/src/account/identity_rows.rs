@@ -1,6 +1,7 @@
 //! A user's additional identities: linked accounts at other providers, certificates and SSH keys.
 
 use raft_store_core::{DAY_SECS, Timestamp};
+use woad_identity::text::to_single_line;
 use woad_identity::users::user::{Certificate, DistinguishedName, LinkedIdentity, SshKey, User};
 
 use crate::i18n::Lang;
@@ -8,6 +9,8 @@ use crate::time_format::{self, FormattedTime};
 
 /// How long before a certificate expires its owner is warned, in seconds.
 const EXPIRY_WARNING_SECONDS: u64 = 30 * DAY_SECS;
+/// A longer distinguished name is truncated, to bound the size of the page.
+const MAX_NAME_CHARS: usize = 300;
 
 /// One identity, as the account page shows it.
 pub(super) struct IdentityRow {
@@ -72,8 +75,10 @@ fn certificate_row(lang: Lang, identity: &Certificate, has_several: bool, now: T
         Some(_) => None,
     });
     // Use the slash-separated form that grid tools print.
-    let format_dn =
-        |name: &str| DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.to_openssl_form());
+    let format_dn = |name: &str| {
+        let text = DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.to_openssl_form());
+        if text.len() > MAX_NAME_CHARS { to_single_line(&text, MAX_NAME_CHARS) } else { text }
+    };
     let subject = format_dn(&identity.subject);
     IdentityRow {
         kind: lang.text("account-identity-certificate"),

@@ -49,6 +49,7 @@ policy-for-group = Für die Mitglieder einer Gruppe
 policy-for-user = Einen Benutzer
 policy-scopes = Scopes
 policy-scopes-hint = Einer pro Zeile, etwa storage.read:/data. Leer lassen für alle Scopes.
+policy-ambiguous-scopes = Auf einen Pfad folgt ein Komma oder Semikolon, das auch dazugehören könnte. Schreiben Sie jeden Scope in eine eigene Zeile. Einen Pfad mit einem solchen Zeichen können Sie nur über die API hinzufügen.
 policy-matching = Vergleich
 policy-matching-equal = Genau so geschrieben
 policy-matching-path = Mit allem darunter

@@ -49,6 +49,7 @@ policy-for-group = Members of a group
 policy-for-user = One user
 policy-scopes = Scopes
 policy-scopes-hint = One per line, such as storage.read:/data. Leave empty for all scopes.
+policy-ambiguous-scopes = A comma or semicolon follows a path, and could be part of it. Put each scope on its own line. A path that contains one can only be added through the API.
 policy-matching = Matching
 policy-matching-equal = Exactly as written
 policy-matching-path = With everything below

@@ -49,6 +49,7 @@ policy-for-group = Les membres d’un groupe
 policy-for-user = Un utilisateur
 policy-scopes = Scopes
 policy-scopes-hint = Un par ligne, par exemple storage.read:/data. Laissez vide pour tous les scopes.
+policy-ambiguous-scopes = Une virgule ou un point-virgule suit un chemin et pourrait en faire partie. Mettez chaque scope sur sa propre ligne. Un chemin qui en contient ne peut être ajouté que par l’API.
 policy-matching = Correspondance
 policy-matching-equal = Exactement comme écrits
 policy-matching-path = Avec tout ce qui est en dessous

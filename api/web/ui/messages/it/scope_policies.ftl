@@ -49,6 +49,7 @@ policy-for-group = I membri di un gruppo
 policy-for-user = Un utente
 policy-scopes = Scope
 policy-scopes-hint = Uno per riga, ad esempio storage.read:/data. Lasci vuoto per tutti gli scope.
+policy-ambiguous-scopes = Una virgola o un punto e virgola segue un percorso e potrebbe farne parte. Scriva ogni scope su una riga a sé. Un percorso che li contiene si può aggiungere solo tramite l’API.
 policy-matching = Corrispondenza
 policy-matching-equal = Esattamente come scritti
 policy-matching-path = Con tutto ciò che sta sotto
