@@ -37,12 +37,13 @@ async fn exchange_policy_shows_all_scopes_of_a_pasted_list() {
 async fn scope_with_a_comma_survives_an_edit_and_an_undo() {
     let fixture = ConsoleFixture::new();
     let fields = PolicyFields { scopes: Some(vec!["storage.read:/a,email".to_owned()]), ..PolicyFields::permit_all() };
-    fixture.run_operation(|tx| scope_policy::create(tx, &vo(), &fields, &Caller::system()));
     let ada = fixture.browser("ada");
-    let last = fixture.read_as_system(|reader| reader.policies()).pop().unwrap();
+    let id = fixture.run_operation(|tx| scope_policy::create(tx, &vo(), &fields, &Caller::system())).0;
+    let load = || fixture.read_as_system(|reader| reader.policy(id)).unwrap();
+    let last = load();
     let path = super::scope_policies::href(last.key.1);
     assert_eq!(save(&ada, &path, &ada.get(&path).await, &[("note", "Checked"), ("act", "")]).await.status, 303);
-    let saved = fixture.read_as_system(|reader| reader.policies()).pop().unwrap().row;
+    let saved = load().row;
     assert_eq!((saved.description.as_str(), saved.scopes), ("Checked", last.row.scopes.clone()));
 
     let ambiguous =
@@ -50,5 +51,5 @@ async fn scope_with_a_comma_survives_an_edit_and_an_undo() {
     assert!(ambiguous.status == 400 && ambiguous.contains_text("Put each scope on its own line."));
     let replaced = save(&ada, &path, &ada.get(&path).await, &[("lines-scopes", "phone"), ("act", "")]).await;
     assert_eq!(ada.submit_form_to(&path, &ada.get(replaced.location()).await, &path, &[]).await.status, 303);
-    assert_eq!(fixture.read_as_system(|reader| reader.policies()).pop().unwrap().row.scopes, last.row.scopes);
+    assert_eq!(load().row.scopes, last.row.scopes);
 }
