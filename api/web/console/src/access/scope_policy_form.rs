@@ -247,3 +247,14 @@ pub(super) fn to_form_errors(lang: Lang, fields: &PolicyFields, error: &CreatePo
     };
     FormErrors::single(field, lang.text(key))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn line_of_only_separators_does_not_mean_all_scopes() {
+        let form = Form::parse(b"lines-scopes=,").unwrap();
+        assert_eq!(parse_scopes(Lang::En, &form, MatchingPolicy::Equal, &[]), Ok(Some(vec![",".to_owned()])));
+    }
+}
