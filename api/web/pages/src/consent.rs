@@ -27,6 +27,7 @@ use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
 use crate::return_target::PendingAuthorization;
 use crate::scopes::CustomScopeDescriptions;
+use crate::shown_scopes::{ShownScopes, ShownScopesField};
 use crate::switch_user::SwitchUserForm;
 use crate::{aup, factor, language_switcher, page, scopes};
 
@@ -37,7 +38,7 @@ struct ConsentPage {
     title: Safe<String>,
     csrf: String,
     switch_user: SwitchUserForm,
-    scope_list: String,
+    shown_scopes: ShownScopesField,
     client: ClientSummary,
     audiences: Option<Safe<String>>,
     warnings: Vec<Safe<String>>,
@@ -180,7 +181,7 @@ fn build_page(
         title: message_with_text(lang, "consent-allow-client", "client", client_summary::display_name(&prompt.client)),
         csrf: csrf::issue_token(read, &page_request.call.realm.key, session.hash())?,
         switch_user: SwitchUserForm::new(lang, session, pending.text.clone()),
-        scope_list: prompt.scopes.to_string(),
+        shown_scopes: ShownScopesField::new(&prompt.scopes),
         client,
         audiences: client_summary::render_audiences(
             read,
@@ -249,19 +250,33 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
     if form.has("abort") {
         return deny(&page_request, &pending).await;
     }
-    let displayed_scopes = ScopeList::parse(form.get("scope").unwrap_or_default());
-    let displayed_scopes = displayed_scopes.map_err(|_| page_request.fail(PageErrorKind::BadRequest))?;
+    let shown_scopes = match ShownScopes::from_form(form).ok_or_else(|| page_request.fail(PageErrorKind::BadRequest))? {
+        ShownScopes::List(scopes) => scopes,
+        ShownScopes::Fingerprint(fingerprint) => fingerprint.resolve(&load_scopes(&page_request, &pending).await?),
+    };
     let remember = match form.get("remember") {
         None => ConsentDuration::Once,
         Some(name) => ConsentDuration::from_name(name).ok_or_else(|| page_request.fail(PageErrorKind::BadRequest))?,
     };
-    let approval = ConsentApproval { shown_scopes: displayed_scopes, remember };
+    let approval = ConsentApproval { shown_scopes, remember };
     let seed = CodeSeed { code: page_request.random()?, grant: page_request.random()? };
     let approved = page_request.transact(|tx| approve(&page_request, tx, &pending, &approval, &seed)).await?;
     match approved {
         Ok(url) => Ok(redirect_to_client(&DefaultPageRenderer, &page_request.call, &url)),
         Err(evaluation) => respond_without_code(&page_request, &pending, *evaluation),
     }
+}
+
+/// Returns the scopes that the consent page would show now, or none if it would not be shown.
+async fn load_scopes(page_request: &PageRequest, pending: &PendingAuthorization) -> Result<ScopeList, PageError> {
+    let evaluation = page_request.view(Freshness::Linearizable, |view| {
+        let session = page_request.session(view)?;
+        authorize::evaluate(view, &page_request.call.realm, &pending.with_session(session.as_ref()))
+    });
+    Ok(match evaluation.await? {
+        AuthorizeDecision::Consent(prompt) => prompt.scopes,
+        _ => ScopeList::default(),
+    })
 }
 
 fn approve(

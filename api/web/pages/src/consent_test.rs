@@ -249,3 +249,21 @@ async fn the_page_lists_role_audiences_that_the_request_does_not_name() {
     let (_, page) = open_consent_page(&fixture.signed_in("alice").await, &fixture.continuation("rp", &[])).await;
     assert!(page.contains_text("The <wiki> (wiki)"), "{}", page.text);
 }
+
+#[tokio::test]
+async fn long_scope_list_is_confirmed_by_its_fingerprint() {
+    let fixture = Fixture::new();
+    let scopes: Vec<_> = (0..500).map(|number| format!("storage.read:/{number}/{}", "&".repeat(100))).collect();
+    let with_scopes = |scopes: &[String]| ClientPatch { scope: Some(scopes.join(" ")), ..ClientPatch::default() };
+    fixture.create_client("wide", with_scopes(&scopes[1..]));
+    let browser = fixture.signed_in("alice").await;
+    let text = fixture.continuation("wide", &[("scope", "")]);
+    let (path, outdated) = open_consent_page(&browser, &text).await;
+    assert!(outdated.status == 200 && outdated.text.len() < 100 * 1024, "{} bytes", outdated.text.len());
+
+    // The client gains a scope while the user is reading the page.
+    fixture.patch_client("wide", &with_scopes(&scopes));
+    assert!(browser.submit_form(&path, &outdated, &[]).await.contains_text("This page has expired"));
+    let response = browser.submit_form(&path, &browser.get(&path).await, &[]).await;
+    assert!(response.redirect_parameter("code").is_some(), "{}", response.location());
+}

@@ -27,8 +27,12 @@ impl Fixture {
 
     /// Requests codes as a device. Each `number` yields different codes.
     fn begin_device_authorization(&self, client: &str, number: u8) -> DeviceAuthorization {
+        self.request_scopes(client, number, "openid storage.read:/data")
+    }
+
+    fn request_scopes(&self, client: &str, number: u8, scopes: &str) -> DeviceAuthorization {
         let id = ClientId::parse(client).unwrap();
-        let scope = [("scope".to_owned(), "openid storage.read:/data".to_owned())];
+        let scope = [("scope".to_owned(), scopes.to_owned())];
         let request = AuthorizationRequest::parse_device_request(&id, &scope).unwrap();
         let seed = DeviceSeed { device_code: [number; 32], user_codes: [[number; 8]; 4] };
         let caller = Caller::client(&id, Some("192.0.2.7".parse().unwrap()), "r");
@@ -207,4 +211,18 @@ async fn switching_user_keeps_the_device_code() {
     let login_response = browser.sign_in(sent.location(), "bob", PASSWORD).await;
     assert_eq!(login_response.location(), verification_link(&authorization));
     assert!(browser.get(login_response.location()).await.text.contains("Signed in as <bdi dir=\"auto\">bob</bdi>"));
+}
+
+#[tokio::test]
+async fn long_scope_list_is_confirmed_by_its_fingerprint() {
+    let fixture = Fixture::with_devices();
+    let scopes = (100..300).map(|number| format!("storage.read:/data/{number}")).collect::<Vec<_>>().join(" ");
+    fixture.patch_client("tool", &ClientPatch { scope: Some(scopes.clone()), ..ClientPatch::default() });
+    let authorization = fixture.request_scopes("tool", 1, "");
+    let browser = fixture.signed_in("alice").await;
+    let page = open_verification_page(&browser, &authorization).await;
+    let rejected = browser.submit_form("/device/approve", &page, &[("scope-fingerprint", "sha256:other")]).await;
+    assert_eq!(rejected.status, 400);
+    assert_eq!(browser.submit_form("/device/approve", &page, &[]).await.location(), "/device?done=allowed");
+    assert_eq!(fixture.poll("tool", &authorization), Ok(scopes));
 }

@@ -26,6 +26,7 @@ mod register;
 mod return_target;
 mod saml;
 mod saved_target;
+mod shown_scopes;
 mod start_page;
 mod switch_user;
 

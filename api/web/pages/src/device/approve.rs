@@ -5,12 +5,12 @@ use axum::response::Response;
 use woad_http::page::{CsrfCheckedCall, PageErrorKind};
 use woad_http::{DeviceCodeStep, Services};
 use woad_identity::protocols::oauth::device::{self, UserCode};
-use woad_identity::tokens::scope::ScopeList;
 
 use super::{handle_user_code_error, transact_as_user, truncate_code};
 use crate::error::PageError;
 use crate::page;
 use crate::page_request::PageRequest;
+use crate::shown_scopes::ShownScopes;
 
 pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfCheckedCall) -> Result<Response, PageError> {
     let page_request = PageRequest::new(services, call);
@@ -24,11 +24,22 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
         });
         (DeviceCodeStep::Denied, "/device?done=denied", result.await?)
     } else {
-        let displayed_scopes = ScopeList::parse(form.get("scope").unwrap_or_default());
-        let displayed_scopes = displayed_scopes.map_err(|_| page_request.fail(PageErrorKind::BadRequest))?;
+        let shown = ShownScopes::from_form(form).ok_or_else(|| page_request.fail(PageErrorKind::BadRequest))?;
+        let shown_scopes = match shown {
+            ShownScopes::List(scopes) => scopes,
+            ShownScopes::Fingerprint(fingerprint) => {
+                let lookup = transact_as_user(&page_request, |tx, realm, session, caller| {
+                    device::lookup(tx, realm, session, code, caller)
+                });
+                match lookup.await? {
+                    Ok(prompt) => fingerprint.resolve(&prompt.scopes),
+                    Err(error) => return handle_user_code_error(&page_request, &entered, error).await,
+                }
+            }
+        };
         let grant = page_request.random()?;
         let result = transact_as_user(&page_request, |tx, realm, session, caller| {
-            device::approve(tx, realm, session, code, &displayed_scopes, &grant, caller)
+            device::approve(tx, realm, session, code, &shown_scopes, &grant, caller)
         });
         (DeviceCodeStep::Approved, "/device?done=allowed", result.await?)
     };

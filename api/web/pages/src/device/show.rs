@@ -18,6 +18,7 @@ use crate::html::{message_with_text, message_with_two_texts};
 use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
 use crate::scopes::CustomScopeDescriptions;
+use crate::shown_scopes::ShownScopesField;
 use crate::switch_user::SwitchUserForm;
 use crate::time_format::format_duration;
 use crate::{language_switcher, page};
@@ -28,7 +29,7 @@ struct DeviceConsentPage {
     layout: PageLayout,
     csrf: String,
     code: String,
-    scope_list: String,
+    shown_scopes: ShownScopesField,
     request_notice: Safe<String>,
     origin_notice: Safe<String>,
     warnings: Vec<Safe<String>>,
@@ -103,7 +104,7 @@ async fn render_consent(
     let template = DeviceConsentPage {
         csrf: page_request.bind_csrf().await?.token,
         code: code.to_string(),
-        scope_list: prompt.scopes.to_string(),
+        shown_scopes: ShownScopesField::new(&prompt.scopes),
         request_notice: message_with_text(lang, "device-asks", "client", client_summary::display_name(&prompt.client)),
         origin_notice: describe_origin(page_request, prompt, now),
         warnings: client_summary::render_warning(lang, &prompt.client, &layout.organisation).into_iter().collect(),
