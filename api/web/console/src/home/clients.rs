@@ -59,7 +59,8 @@ fn to_link(client: &StoredRecord<Clients>) -> ClientLink {
 }
 
 /// Lists the clients that a user uses, most recent first, and then the organisation's clients by name, starting after
-/// `after`. Clients that do not admit the user are omitted.
+/// `after`. Clients that do not admit the user are omitted. A later page includes used clients, because the first page
+/// may have had room for only some of them.
 pub(super) fn list_links(
     view: &View<'_>,
     reader: ReadAccess<'_, View<'_>>,
@@ -67,7 +68,7 @@ pub(super) fn list_links(
     after: Option<&ClientId>,
     page_size: usize,
 ) -> Result<ClientLinks, AbortError> {
-    let mut used = list_used(reader, user)?.clients;
+    let mut used = if after.is_none() { list_used(reader, user)?.clients } else { Vec::new() };
     used.truncate(page_size);
     let used_ids: BTreeSet<&ClientId> = used.iter().map(|entry| entry.client.client_id()).collect();
     let clients = reader.clients_with_home_page(after, page_size + 1)?;
@@ -75,7 +76,7 @@ pub(super) fn list_links(
         .get(page_size.saturating_sub(1))
         .filter(|_| clients.len() > page_size)
         .map(|last| last.client_id().clone());
-    let first = used.iter().filter(|_| after.is_none()).map(|entry| &entry.client);
+    let first = used.iter().map(|entry| &entry.client);
     let others = clients.iter().take(page_size).filter(|client| !used_ids.contains(client.client_id()));
     let mut links = Vec::new();
     for client in first.chain(others) {

@@ -2,8 +2,14 @@
 
 use raft_store_core::DAY_MS;
 use woad_identity::ClientId;
+use woad_identity::authentication::session;
 use woad_identity::clients::client::{ClientPatch, NewClient};
+use woad_identity::protocols::oauth::authorize::{
+    self, AuthorizationRequest, AuthorizeContext, CodeSeed, ConsentApproval, ConsentSource,
+};
 use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::tokens::consent::ConsentDuration;
+use woad_identity::tokens::scope::ScopeList;
 use woad_identity::users::group::{MembershipPeriod, NewGroup, add_member, create};
 use woad_identity::users::user::Provenance;
 use woad_identity::{Caller, GroupId};
@@ -87,6 +93,44 @@ async fn paging_reaches_all_clients() {
     let next = elements.iter().find(|element| element.get("rel") == Some("next")).unwrap().get("href").unwrap();
     let second = mira.get(next).await;
     assert!(second.contains_text("App 50") && second.contains_text("App 59") && !second.contains_text("App 49"));
+}
+
+/// Creates a client with a long home page URL, and lets Mira consent to it.
+fn create_used_client(fixture: &ConsoleFixture, number: u8) {
+    let id = ClientId::parse(&format!("app{number:02}")).unwrap();
+    let fields = serde_json::json!({
+        "client_name": format!("App {number:02}"), "grant_types": ["authorization_code"], "scope": "openid",
+        "redirect_uris": ["https://a.example/cb"], "client_uri": format!("https://a.example/{}", "p".repeat(1_900)),
+    });
+    let query = [("response_type", "code"), ("client_id", id.as_str()), ("redirect_uri", "https://a.example/cb")];
+    let request = AuthorizationRequest::parse(&query.map(|(name, value)| (name.into(), value.into()))).unwrap().request;
+    let fields = serde_json::from_value(fields).unwrap();
+    fixture.insert_client("vo", &NewClient { id, fields, dynamically_registered: false });
+    let hash = fixture.sign_in_user("mira").hash();
+    let approval =
+        ConsentApproval { shown_scopes: ScopeList::parse("openid").unwrap(), remember: ConsentDuration::UntilRevoked };
+    fixture.run_operation(|tx| {
+        let (realm, live) = (realm::get(tx, &vo())?.unwrap(), session::validate(tx, &vo(), &hash)?.unwrap());
+        let context = AuthorizeContext { request: &request, session: Some(&live), login_after_ms: None };
+        let (seed, caller) = (CodeSeed { code: [number; _], grant: [number; _] }, Caller::session(&live, None, "r"));
+        authorize::approve(tx, &realm, &context, ConsentSource::JustGiven(&approval), &seed, &caller)
+    });
+}
+
+#[tokio::test]
+async fn used_clients_that_do_not_fit_on_the_first_page_are_on_a_later_one() {
+    let fixture = ConsoleFixture::new();
+    (0..45).for_each(|number| create_used_client(&fixture, number));
+    let mira = fixture.browser("mira");
+    let (mut url, mut text) = (Some("/home".to_owned()), String::new());
+    while let Some(current) = url {
+        let page = mira.get(&current).await;
+        let next = page.elements().into_iter().find(|element| element.get("rel") == Some("next"));
+        url = next.map(|next| next.get("href").unwrap().to_owned());
+        assert!(url.is_some() || current != "/home", "the clients do not fit on one page");
+        text += &page.text;
+    }
+    assert_eq!((0..45).filter(|number| text.contains(&format!("App {number:02}"))).count(), 45);
 }
 
 #[tokio::test]
