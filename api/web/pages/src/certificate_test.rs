@@ -259,3 +259,16 @@ async fn applicant_can_attach_their_certificate() {
     browser.open_and_submit(&register_test::latest_emailed_link(&fixture), &[]).await;
     assert_eq!(fixture.read_as_system(|access| access.user_by_name("mvogt")).unwrap().row.certificates.len(), 1);
 }
+
+#[tokio::test]
+async fn long_subject_is_truncated_in_the_text_but_not_in_the_form() {
+    let fixture = Fixture::new();
+    let subject = format!("CN=Alice,{}C=IT", "OU=Department of long names,".repeat(20));
+    let identity = CertificateIdentity::from_names(&subject, "CN=CA").unwrap();
+    let new = NewCertificate { identity, label: "Grid".into(), primary: false };
+    let (alice, provenance) = (UserId([1; 16]), Provenance::Administrator);
+    fixture.run_operation(|tx| user::add_certificate(tx, &vo(), alice, &new, provenance, &Caller::system()));
+    let page = fixture.signed_in("alice").await.get("/account/certificates").await;
+    assert!(page.contains_text("…") && page.text.matches("/OU=Department").count() < 20, "{}", page.text);
+    assert_eq!(page.field_value("subject"), subject);
+}
