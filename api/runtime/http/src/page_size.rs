@@ -1,5 +1,7 @@
 //! Keeps a page under 100 KiB, however long the values in its rows are, by serving it again with fewer rows.
 
+use std::sync::atomic::{AtomicUsize, Ordering};
+
 use axum::body::{Body, HttpBody as _};
 use axum::extract::Request;
 use axum::response::Response;
@@ -14,10 +16,33 @@ const ROW_PERCENTAGES: [usize; 5] = [70, 45, 25, 12, 0];
 #[derive(Clone, Copy)]
 struct RowPercentage(usize);
 
-/// Returns the number of rows that the current attempt of a request shows instead of `usual_rows`.
-pub(crate) fn fit_rows(request: &Parts, usual_rows: usize) -> usize {
-    let percentage = request.extensions.get::<RowPercentage>();
-    percentage.map_or(usual_rows, |percentage| (usual_rows * percentage.0 / 100).max(1))
+/// The percentage of its usual rows that a page shows in the current attempt.
+pub(crate) struct RowLimit(AtomicUsize);
+
+impl RowLimit {
+    pub(crate) fn for_request(request: &Parts) -> Self {
+        Self(request.extensions.get::<RowPercentage>().map_or(100, |percentage| percentage.0).into())
+    }
+
+    /// Returns the number of rows to show instead of `usual_rows`.
+    pub(crate) fn apply(&self, usual_rows: usize) -> usize {
+        (usual_rows.saturating_mul(self.0.load(Ordering::Relaxed)) / 100).max(1)
+    }
+
+    /// Renders a page, and repeats that with a lower limit while the page is too large.
+    pub(crate) async fn render<E, F>(&self, render: impl Fn() -> F) -> Result<Response, E>
+    where
+        F: Future<Output = Result<Response, E>>,
+    {
+        let mut percentages = ROW_PERCENTAGES.into_iter();
+        loop {
+            let response = render().await?;
+            match percentages.next() {
+                Some(percentage) if is_too_large(&response) => self.0.store(percentage, Ordering::Relaxed),
+                _ => return Ok(response),
+            }
+        }
+    }
 }
 
 fn is_too_large(response: &Response) -> bool {

@@ -116,7 +116,8 @@ impl<S: Clone + Send + Sync + 'static> Route<S> {
     }
 
     /// Makes a `GET` route serve a page of 100 KiB or more again with [fewer rows](crate::page::PageCall::fit_rows).
-    /// Routes for other methods are returned unchanged, because their handlers must not run twice.
+    /// Routes for other methods are returned unchanged, because their handlers must not run twice: they use
+    /// [`render_within_limit`](crate::page::PageCall::render_within_limit).
     #[must_use]
     pub fn with_size_limit(self) -> Self {
         if self.method != Method::GET {

@@ -70,6 +70,10 @@ fn build_inputs(lang: Lang, organisation: Option<&OrganisationView>, sources: Ve
 }
 
 async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) -> Result<Response, PageError> {
+    request.page.call.render_within_limit(|| render_once(request, id, errors.clone())).await
+}
+
+async fn render_once(request: &AuthenticatedRequest, id: &str, errors: FormErrors) -> Result<Response, PageError> {
     let organisations = panel::query(request, |view| organisation::list(view, request.realm(), &request.caller))
         .await?
         .unwrap_or_default();

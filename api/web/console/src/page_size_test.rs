@@ -172,7 +172,54 @@ async fn client_with_many_scopes_groups_and_addresses_can_be_edited() {
         !ada.get("/applications/sky/change").await.text.contains("maxlength=\"8192\""),
         "pasted lists are never cut"
     );
+    let misspelt = format!("{}\nmisspelt", groups.join("\n"));
+    let rejected = edit(&ada, "/applications/sky", &[("lines-groups", &misspelt), ("act", "")]).await;
+    assert_eq!(rejected.status, 400);
+    assert_fits(&rejected, "");
+    assert!(rejected.text.contains("misspelt</textarea>"), "an unknown value stays in the text area");
     let after = load();
     assert_eq!((after.client_name.as_str(), after.access_group_ids().count()), ("Sky 2", 100));
     assert_eq!((after.scope, after.redirect_uris), (before.scope, before.redirect_uris));
+}
+
+/// Creates 20 groups with long names, and returns their names as lines.
+fn create_long_groups(fixture: &ConsoleFixture) -> String {
+    let names: Vec<_> = (100..120).map(|number| format!("{number}{}", "g".repeat(240))).collect();
+    for (number, name) in (1..).zip(&names) {
+        create_group(fixture, number, name);
+    }
+    names.join("\n")
+}
+
+#[tokio::test]
+async fn response_to_a_list_of_invitations_keeps_its_results_and_drops_rows() {
+    let fixture = ConsoleFixture::new();
+    let (groups, path) = (create_long_groups(&fixture), "/requests/invitations");
+    let ada = fixture.browser("ada");
+    let addresses: Vec<_> = (0..20).map(|number| format!("user{number}@x.example")).collect();
+    let page = ada.open_and_submit(path, &[("lines-emails", &addresses.join("\n")), ("lines-groups", &groups)]).await;
+    assert_fits(&page, "");
+    assert_eq!(page.text.matches(">Invited<").count(), 20);
+    assert!(page.text.contains("rel=\"next\""), "the other invitations are on the next page");
+
+    let invalid: Vec<_> = (0..100).map(|number| format!("{} <{number}{}>", "&".repeat(60), "&".repeat(130))).collect();
+    let page = ada.open_and_submit(path, &[("lines-emails", &invalid.join("\n"))]).await;
+    assert_fits(&page, PLACEHOLDER);
+    assert_eq!(page.text.matches(">Not an email address<").count(), 100);
+}
+
+#[tokio::test]
+async fn new_invitation_link_is_created_once_and_shown_above_a_long_list() {
+    let fixture = ConsoleFixture::new();
+    let (groups, path) = (create_long_groups(&fixture), "/requests/invitation-links");
+    let ada = fixture.browser("ada");
+    let ends = ada.get(path).await.field_value("ends");
+    for number in 0..20 {
+        let name = format!("Course {number}");
+        let fields = [("name", &*name), ("max-uses", "3"), ("ends", &*ends), ("lines-groups", &*groups)];
+        let page = ada.open_and_submit(path, &fields).await;
+        assert_eq!(page.status, 200);
+        assert_fits(&page, "https://iam.example.org/");
+    }
+    assert_eq!(count_rows(&ada, path, "rel=\"next\"", "name=\"revoke\"").await, 20);
 }

@@ -33,12 +33,17 @@ const COMPRESSED_PREFIX: &str = "compressed-";
 /// Compresses the longest texts of a form until all of them fit. A form with only one text area need not call this,
 /// because the template calls [`FormInput::fit_text`].
 pub fn fit_texts<'a>(lang: Lang, inputs: impl IntoIterator<Item = &'a mut FormInput>) {
+    fit_texts_beside(lang, inputs, 0);
+}
+
+/// Like [`fit_texts`], for a page on which other long content takes `other_bytes`.
+pub fn fit_texts_beside<'a>(lang: Lang, inputs: impl IntoIterator<Item = &'a mut FormInput>, other_bytes: usize) {
     let mut texts: Vec<_> = inputs.into_iter().filter(|input| input.kind == InputKind::TextArea).collect();
     let mut total: usize = texts.iter().map(|input| input.text_html_bytes()).sum();
     for shrink in [FormInput::compress_text, FormInput::discard_text] {
         texts.sort_by_cached_key(|input| Reverse(input.text_html_bytes()));
         for input in &mut texts {
-            if total <= MAX_HTML_BYTES {
+            if total <= MAX_HTML_BYTES.saturating_sub(other_bytes) {
                 return;
             }
             total -= input.text_html_bytes();

@@ -1,5 +1,6 @@
 //! The request types that page handlers receive.
 
+use axum::response::Response;
 use http::Method;
 use raft_store_core::StoredRecord;
 use woad_identity::Caller;
@@ -15,7 +16,7 @@ use crate::host::{self, RealmLookupError};
 use crate::incoming::{BodyError, IncomingRequest, Rejection};
 use crate::limits::MAX_FORM_BYTES;
 use crate::media_type::MediaType;
-use crate::page_size;
+use crate::page_size::RowLimit;
 use crate::path::NoPath;
 use crate::route::{RequirementKind, RouteRequirement};
 use crate::services::Services;
@@ -39,6 +40,7 @@ pub struct PageCall {
     pub session: Option<TokenHash>,
     /// The hash of the session token without that check, used to terminate the session.
     pub presented_session: Option<TokenHash>,
+    row_limit: RowLimit,
 }
 
 impl PageCall {
@@ -58,7 +60,8 @@ impl PageCall {
     fn new(incoming: IncomingRequest, realm: StoredRecord<Realms>, query: Form, form: Form) -> Self {
         let IncomingRequest { context, parts, .. } = incoming;
         let presented_session = session_cookie::read_token_hash(&parts.headers);
-        Self { context, realm, parts, query, form, session: None, presented_session }
+        let row_limit = RowLimit::for_request(&parts);
+        Self { context, realm, parts, query, form, session: None, presented_session, row_limit }
     }
 
     pub(super) async fn confirm_session(self, services: &Services) -> Result<Self, Rejection> {
@@ -73,10 +76,23 @@ impl PageCall {
     }
 
     /// Returns the number of rows to show instead of `usual_rows`. It is lower, but at least one, if the page was too
-    /// large and its route has a [size limit](crate::Route::with_size_limit). The page must link to the other rows.
+    /// large, and its route has a [size limit](crate::Route::with_size_limit) or it is rendered by
+    /// [`render_within_limit`](Self::render_within_limit). The page must link to the other rows.
     #[must_use]
     pub fn fit_rows(&self, usual_rows: usize) -> usize {
-        page_size::fit_rows(&self.parts, usual_rows)
+        self.row_limit.apply(usual_rows)
+    }
+
+    /// Renders the response to a form, and repeats that with [fewer rows](Self::fit_rows) while it has 100 KiB or more.
+    /// `render` must change nothing. It runs only once for a `GET` request, which its route repeats as a whole.
+    ///
+    /// # Errors
+    /// The first error of `render`.
+    pub async fn render_within_limit<E, F>(&self, render: impl Fn() -> F) -> Result<Response, E>
+    where
+        F: Future<Output = Result<Response, E>>,
+    {
+        if self.parts.method == Method::POST { self.row_limit.render(render).await } else { render().await }
     }
 
     /// Returns the value of a cookie.

@@ -102,7 +102,11 @@ fn build_page(
 }
 
 async fn render(request: &AuthenticatedRequest, name: &str, errors: FormErrors) -> Result<Response, PageError> {
-    let found = panel::query(request, |view| build_page(request, view, name, &errors)).await?;
+    request.page.call.render_within_limit(|| render_once(request, name, &errors)).await
+}
+
+async fn render_once(request: &AuthenticatedRequest, name: &str, errors: &FormErrors) -> Result<Response, PageError> {
+    let found = panel::query(request, |view| build_page(request, view, name, errors)).await?;
     let mut template = found.ok().flatten().ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
     picker::populate(request, &mut template.grant_fields).await?;
     picker::populate(request, &mut template.definition_fields).await?;

@@ -22,6 +22,10 @@ struct RolesPage {
 }
 
 async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    request.page.call.render_within_limit(|| render_once(request, errors.clone())).await
+}
+
+async fn render_once(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
     let failed = !errors.is_empty();
     let list = RoleList::load(request, None, errors).await?;
     let layout = PageLayout { failed, ..request.read(|view| request.layout(view, MenuSection::Access)).await? };

@@ -26,6 +26,10 @@ struct RolesPage<'a> {
 impl TabPage for RolesPage<'_> {}
 
 async fn render(request: &AuthenticatedRequest, id: &ClientId, errors: FormErrors) -> Result<Response, PageError> {
+    request.page.call.render_within_limit(|| render_once(request, id, errors.clone())).await
+}
+
+async fn render_once(request: &AuthenticatedRequest, id: &ClientId, errors: FormErrors) -> Result<Response, PageError> {
     let list = &RoleList::load(request, Some(id), errors).await?;
     ClientTab::Roles
         .render(request, id, &list.errors, |_, _, layout, header| Ok(RolesPage { layout, header, list }))

@@ -130,6 +130,14 @@ async fn render(
     entries: &[ExpiryListEntry],
     notice: Notice,
 ) -> Result<Response, PageError> {
+    request.page.call.render_within_limit(|| render_once(request, entries, notice)).await
+}
+
+async fn render_once(
+    request: &AuthenticatedRequest,
+    entries: &[ExpiryListEntry],
+    notice: Notice,
+) -> Result<Response, PageError> {
     let lang = request.lang();
     let layout = request.read(|view| request.layout(view, MenuSection::Overview)).await?;
     let page_size = request.page.call.fit_rows(MAX_LISTED);

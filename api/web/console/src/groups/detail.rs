@@ -32,8 +32,8 @@ use crate::path::IdPath;
 /// The maximum number of subgroups listed on the page.
 const MAX_LISTED_SUBGROUPS: usize = 20;
 const MANAGER_PAGE: PageSelector = PageSelector { parameter: "managers", size: 20 };
-/// The maximum total length of the labels on the page, in characters. The form for changing them has all.
-const MAX_LABEL_CHARS: usize = 3_000;
+/// The maximum total length of the labels on the page. The form for changing them has all.
+const MAX_LABEL_BYTES: usize = 3_000;
 /// The member list offers a search once it has this many members.
 const SEARCH_THRESHOLD: usize = 11;
 
@@ -100,7 +100,7 @@ struct MemberRow {
 }
 
 /// The errors to show on the page after a rejected form.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct GroupFormErrors {
     error: Option<String>,
     errors: FormErrors,
@@ -199,7 +199,7 @@ fn list_labels(lang: Lang, context: &GroupContext) -> Vec<String> {
     let mut labels: Vec<String> = all
         .take_while(|label| {
             length += label.len();
-            length <= MAX_LABEL_CHARS
+            length <= MAX_LABEL_BYTES
         })
         .collect();
     let omitted = context.row.labels.len() - labels.len();
@@ -209,6 +209,14 @@ fn list_labels(lang: Lang, context: &GroupContext) -> Vec<String> {
 
 /// Renders a group's page.
 pub(super) async fn render(
+    request: &AuthenticatedRequest,
+    context: &GroupContext,
+    form_errors: GroupFormErrors,
+) -> Result<Response, PageError> {
+    request.page.call.render_within_limit(|| render_once(request, context, form_errors.clone())).await
+}
+
+async fn render_once(
     request: &AuthenticatedRequest,
     context: &GroupContext,
     form_errors: GroupFormErrors,

@@ -211,6 +211,10 @@ async fn list_reviews(request: &AuthenticatedRequest) -> Result<Vec<AccessReview
 }
 
 async fn render(request: &AuthenticatedRequest, id: &str, errors: FormErrors) -> Result<Response, PageError> {
+    request.page.call.render_within_limit(|| render_once(request, id, errors.clone())).await
+}
+
+async fn render_once(request: &AuthenticatedRequest, id: &str, errors: FormErrors) -> Result<Response, PageError> {
     let lang = request.lang();
     let not_found = || request.page.fail(PageErrorKind::NotFound);
     let reviews = list_reviews(request).await?;

@@ -104,6 +104,10 @@ fn list_group_rows(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
 
 /// Renders the request form if the request names a group, and otherwise the lists.
 async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    request.page.call.render_within_limit(|| render_once(request, errors.clone())).await
+}
+
+async fn render_once(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
     let name = requested_name(request);
     if !name.is_empty()
         && let Some(prompt) = request.read(|view| build_prompt(request, view)).await?

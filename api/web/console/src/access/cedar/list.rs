@@ -63,6 +63,10 @@ async fn list_suggestions(
 }
 
 pub(super) async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    request.page.call.render_within_limit(|| render_once(request, errors.clone())).await
+}
+
+async fn render_once(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
     let lang = request.lang();
     let call = &request.page.call;
     let sets = panel::query(request, |view| policy::list_applications(view, request.realm(), &request.caller))

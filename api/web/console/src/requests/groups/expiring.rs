@@ -60,7 +60,7 @@ struct ExpiringMemberRow {
     selected: bool,
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct ExpiringPageState {
     status: StatusCode,
     notice: Option<String>,
@@ -74,6 +74,14 @@ fn group_id_from_path(page_request: &PageRequest, path: &GroupPath) -> Result<Gr
 }
 
 async fn render(
+    request: &AuthenticatedRequest,
+    group: GroupId,
+    state: ExpiringPageState,
+) -> Result<Response, PageError> {
+    request.page.call.render_within_limit(|| render_once(request, group, state.clone())).await
+}
+
+async fn render_once(
     request: &AuthenticatedRequest,
     group: GroupId,
     state: ExpiringPageState,

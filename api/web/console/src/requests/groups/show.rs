@@ -73,7 +73,7 @@ struct GroupRequestRow {
 }
 
 /// The HTTP status and the messages shown with the list.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct GroupRequestsPageState {
     pub(super) status: StatusCode,
     pub(super) error: Option<String>,
@@ -119,6 +119,10 @@ pub(super) async fn render(
     request: &AuthenticatedRequest,
     state: GroupRequestsPageState,
 ) -> Result<Response, PageError> {
+    request.page.call.render_within_limit(|| render_once(request, state.clone())).await
+}
+
+async fn render_once(request: &AuthenticatedRequest, state: GroupRequestsPageState) -> Result<Response, PageError> {
     let template = request.read(|view| build_page(request, view)).await?;
     let GroupRequestsPageState { status, error, errors } = state;
     let layout = PageLayout { failed: status.is_client_error(), ..template.layout };

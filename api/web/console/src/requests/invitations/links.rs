@@ -113,6 +113,14 @@ pub(super) async fn render(
     created_url: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
+    request.page.call.render_within_limit(|| render_once(request, created_url.clone(), errors.clone())).await
+}
+
+async fn render_once(
+    request: &AuthenticatedRequest,
+    created_url: Option<String>,
+    errors: FormErrors,
+) -> Result<Response, PageError> {
     let lang = request.lang();
     let group_field = GroupField::load(request).await?;
     let loaded = request.read(|view| {

@@ -20,11 +20,12 @@ use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::pagination::Pagination;
 use woad_ui::time_format::{self, FormattedTime};
-use woad_ui::{email_status, page};
+use woad_ui::{email_status, long_text, page};
 
 use super::batch::InviteOutcome;
 use super::form::InviteForm;
 use super::paginate;
+use super::result_row::ResultRow;
 use crate::requests::tabs::{RequestsTab, TabLink, build_tabs};
 
 #[derive(Template)]
@@ -33,7 +34,7 @@ struct InvitationsPage {
     layout: PageLayout,
     error: Option<String>,
     errors: FormErrors,
-    results: Vec<(ListEntry, InviteOutcome)>,
+    results: Vec<ResultRow>,
     tabs: Vec<TabLink>,
     csrf: String,
     signed_in_user_id: String,
@@ -99,7 +100,7 @@ impl InvitationRow {
 }
 
 /// The messages shown with the lists.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct InvitationsPageState {
     pub(super) notice: Option<String>,
     pub(super) error: Option<String>,
@@ -110,9 +111,16 @@ pub(super) struct InvitationsPageState {
 
 /// Renders the page.
 pub(super) async fn render(request: &AuthenticatedRequest, state: InvitationsPageState) -> Result<Response, PageError> {
+    request.page.call.render_within_limit(|| render_once(request, state.clone())).await
+}
+
+async fn render_once(request: &AuthenticatedRequest, state: InvitationsPageState) -> Result<Response, PageError> {
     let InvitationsPageState { notice, error, errors, results } = state;
     let lang = request.lang();
-    let form = InviteForm::load(request, &results).await?;
+    let mut form = InviteForm::load(request, &results).await?;
+    let results: Vec<_> = results.iter().map(ResultRow::new).collect();
+    let results_bytes = results.iter().map(ResultRow::html_bytes).sum();
+    long_text::fit_texts_beside(lang, form.as_mut().map(|form| &mut form.emails), results_bytes);
     let loaded = request.read(|view| {
         Ok((
             request.layout(view, MenuSection::Requests)?,
@@ -121,7 +129,7 @@ pub(super) async fn render(request: &AuthenticatedRequest, state: InvitationsPag
         ))
     });
     let (mut layout, tabs, invitations) = loaded.await?;
-    let have_all_failed = !results.is_empty() && results.iter().all(|(_, outcome)| outcome.is_failure());
+    let have_all_failed = !results.is_empty() && results.iter().all(|row| row.outcome.is_failure());
     layout.failed = have_all_failed || error.is_some() || !errors.is_empty();
     layout.outcome = notice.map(FlashMessage::success).or(layout.outcome);
     let status = if layout.failed { StatusCode::BAD_REQUEST } else { StatusCode::OK };

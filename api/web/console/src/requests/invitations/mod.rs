@@ -8,6 +8,7 @@ pub(super) mod link_actions;
 pub(super) mod links;
 pub(super) mod list;
 pub(crate) mod nonce;
+mod result_row;
 
 #[cfg(test)]
 mod tests;

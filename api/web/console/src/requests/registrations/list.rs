@@ -52,6 +52,14 @@ pub(super) async fn render(
     status: StatusCode,
     error: Option<String>,
 ) -> Result<Response, PageError> {
+    request.page.call.render_within_limit(|| render_once(request, status, error.clone())).await
+}
+
+async fn render_once(
+    request: &AuthenticatedRequest,
+    status: StatusCode,
+    error: Option<String>,
+) -> Result<Response, PageError> {
     let template = request.read(|view| build_page(request, view)).await?;
     let layout = PageLayout { failed: status.is_client_error(), ..template.layout };
     Ok(page::render_console(status, &RegistrationListPage { layout, error, ..template }))
