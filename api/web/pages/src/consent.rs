@@ -252,7 +252,12 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
     }
     let shown_scopes = match ShownScopes::from_form(form).ok_or_else(|| page_request.fail(PageErrorKind::BadRequest))? {
         ShownScopes::List(scopes) => scopes,
-        ShownScopes::Fingerprint(fingerprint) => fingerprint.resolve(&load_scopes(&page_request, &pending).await?),
+        ShownScopes::Fingerprint(fingerprint) => match evaluate(&page_request, &pending).await? {
+            AuthorizeDecision::Consent(prompt) => fingerprint.resolve(&prompt.scopes),
+            // The consent is already remembered, for example after a double click.
+            AuthorizeDecision::Grant(_) => return Ok(page::see_other(&pending.authorize_url())),
+            evaluation => return respond_without_code(&page_request, &pending, evaluation),
+        },
     };
     let remember = match form.get("remember") {
         None => ConsentDuration::Once,
@@ -267,16 +272,13 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
     }
 }
 
-/// Returns the scopes that the consent page would show now, or none if it would not be shown.
-async fn load_scopes(page_request: &PageRequest, pending: &PendingAuthorization) -> Result<ScopeList, PageError> {
+/// Evaluates the request as it stands now.
+async fn evaluate(page_request: &PageRequest, pending: &PendingAuthorization) -> Result<AuthorizeDecision, PageError> {
     let evaluation = page_request.view(Freshness::Linearizable, |view| {
         let session = page_request.session(view)?;
         authorize::evaluate(view, &page_request.call.realm, &pending.with_session(session.as_ref()))
     });
-    Ok(match evaluation.await? {
-        AuthorizeDecision::Consent(prompt) => prompt.scopes,
-        _ => ScopeList::default(),
-    })
+    evaluation.await
 }
 
 fn approve(

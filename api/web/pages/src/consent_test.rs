@@ -264,6 +264,20 @@ async fn long_scope_list_is_confirmed_by_its_fingerprint() {
     // The client gains a scope while the user is reading the page.
     fixture.patch_client("wide", &with_scopes(&scopes));
     assert!(browser.submit_form(&path, &outdated, &[]).await.contains_text("This page has expired"));
-    let response = browser.submit_form(&path, &browser.get(&path).await, &[]).await;
+    let page = browser.get(&path).await;
+    let response = browser.submit_form(&path, &page, &[]).await;
     assert!(response.redirect_parameter("code").is_some(), "{}", response.location());
+}
+
+#[tokio::test]
+async fn long_scope_list_can_be_allowed_twice() {
+    let fixture = Fixture::new();
+    let scopes: Vec<_> = (100..310).map(|number| format!("storage.read:/data/{number}")).collect();
+    fixture.create_client("wide", ClientPatch { scope: Some(scopes.join(" ")), ..ClientPatch::default() });
+    let browser = fixture.signed_in("alice").await;
+    let text = fixture.continuation("wide", &[("scope", "")]);
+    let (path, page) = open_consent_page(&browser, &text).await;
+    let fields = [("remember", "until-revoked")];
+    assert!(browser.submit_form(&path, &page, &fields).await.redirect_parameter("code").is_some());
+    assert_eq!(browser.submit_form(&path, &page, &fields).await.location(), format!("/authorize?continue={text}"));
 }

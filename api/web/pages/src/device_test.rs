@@ -223,6 +223,8 @@ async fn long_scope_list_is_confirmed_by_its_fingerprint() {
     let page = open_verification_page(&browser, &authorization).await;
     let rejected = browser.submit_form("/device/approve", &page, &[("scope-fingerprint", "sha256:other")]).await;
     assert_eq!(rejected.status, 400);
-    assert_eq!(browser.submit_form("/device/approve", &page, &[]).await.location(), "/device?done=allowed");
+    for _click in 0..2 {
+        assert_eq!(browser.submit_form("/device/approve", &page, &[]).await.location(), "/device?done=allowed");
+    }
     assert_eq!(fixture.poll("tool", &authorization), Ok(scopes));
 }

@@ -4,7 +4,8 @@
 use axum::response::Response;
 use woad_http::page::{CsrfCheckedCall, PageErrorKind};
 use woad_http::{DeviceCodeStep, Services};
-use woad_identity::protocols::oauth::device::{self, UserCode};
+use woad_identity::protocols::oauth::device::{self, UserCode, UserCodeError};
+use woad_identity::tokens::scope::ScopeList;
 
 use super::{handle_user_code_error, transact_as_user, truncate_code};
 use crate::error::PageError;
@@ -33,6 +34,8 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
                 });
                 match lookup.await? {
                     Ok(prompt) => fingerprint.resolve(&prompt.scopes),
+                    // The approval below recognises a repetition, such as a double click.
+                    Err(UserCodeError::AlreadyDecided) => ScopeList::default(),
                     Err(error) => return handle_user_code_error(&page_request, &entered, error).await,
                 }
             }
