@@ -1,14 +1,14 @@
 //! Tests that pages stay below 100 KiB with very long texts and lists, and that nothing is lost on the way.
 
 use serde_json::json;
-use woad_identity::clients::client::NewClient;
+use woad_identity::clients::client::{NewClient, registration};
 use woad_identity::lifecycle::aup;
 use woad_identity::users::group::{self, NewGroup};
 use woad_identity::{Caller, ClientId, GroupId, SourceId, UserId};
 use woad_identity_sources::SourceChange;
 use woad_test_realm::markup;
 
-use crate::testing::{Browser, ConsoleFixture, PageExt as _, TestResponse, save, vo};
+use crate::testing::{Browser, ConsoleFixture, MIRA, PageExt as _, TestResponse, save, vo};
 
 const AUP: &str = "/settings/rules";
 const PLACEHOLDER: &str = "KiB, too long to show]";
@@ -222,4 +222,21 @@ async fn new_invitation_link_is_created_once_and_shown_above_a_long_list() {
         assert_fits(&page, "https://iam.example.org/");
     }
     assert_eq!(count_rows(&ada, path, "rel=\"next\"", "name=\"revoke\"").await, 20);
+}
+
+#[tokio::test]
+async fn member_pages_through_the_applications_that_they_own() {
+    let fixture = ConsoleFixture::new();
+    for number in 100..170 {
+        let name = format!("{number}{}", "&".repeat(250));
+        insert_client(
+            &fixture,
+            &format!("c{number}"),
+            json!({"client_name": name, "grant_types": ["client_credentials"]}),
+        );
+        let id = ClientId::parse(&format!("c{number}")).unwrap();
+        fixture.run_operation(|tx| registration::add_owner(tx, &vo(), &id, MIRA, &Caller::system()));
+    }
+    let (mira, row) = (fixture.browser("mira"), "href=\"/account/applications/own/c");
+    assert_eq!(count_rows(&mira, "/account/applications", "rel=\"next\"", row).await, 70);
 }

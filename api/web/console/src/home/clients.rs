@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{AbortError, StoredRecord, View};
+use raft_store_core::{AbortError, Index as _, StoredRecord, View};
 use url::Url;
 use woad_identity::access::{AccessSubject, ReadAccess, check_client_access};
-use woad_identity::clients::client::{Client, Clients};
+use woad_identity::clients::client::{Client, Clients, ClientsWithHomePage};
 use woad_identity::text::to_single_line;
 use woad_identity::{ClientId, RecordKey as _, UserId};
 use woad_ui::client_summary;
 
-use crate::own_clients::list_used;
+use crate::own_clients::{UsedClient, list_used};
 
 /// The number of the organisation's clients per page, and the maximum number of recently used ones before them.
 pub(super) const PAGE_SIZE: usize = 50;
@@ -58,6 +58,17 @@ fn to_link(client: &StoredRecord<Clients>) -> ClientLink {
     }
 }
 
+/// Removes the least recently used clients until `limit` remain, starting with those that the organisation's list has.
+fn truncate_used(used: &mut Vec<UsedClient>, limit: usize) {
+    let is_listed = |entry: &UsedClient| !ClientsWithHomePage::keys(&entry.client.key, &entry.client.row).is_empty();
+    while used.len() > limit
+        && let Some(position) = used.iter().rposition(is_listed)
+    {
+        used.remove(position);
+    }
+    used.truncate(limit);
+}
+
 /// Lists the clients that a user uses, most recent first, and then the organisation's clients by name, starting after
 /// `after`. Clients that do not admit the user are omitted. A later page includes used clients, because the first page
 /// may have had room for only some of them.
@@ -69,7 +80,7 @@ pub(super) fn list_links(
     page_size: usize,
 ) -> Result<ClientLinks, AbortError> {
     let mut used = if after.is_none() { list_used(reader, user)?.clients } else { Vec::new() };
-    used.truncate(page_size);
+    truncate_used(&mut used, page_size);
     let used_ids: BTreeSet<&ClientId> = used.iter().map(|entry| entry.client.client_id()).collect();
     let clients = reader.clients_with_home_page(after, page_size + 1)?;
     let next = clients

@@ -95,12 +95,14 @@ async fn paging_reaches_all_clients() {
     assert!(second.contains_text("App 50") && second.contains_text("App 59") && !second.contains_text("App 49"));
 }
 
-/// Creates a client with a long home page URL, and lets Mira consent to it.
+/// Creates a client, and lets Mira consent to it. Those with a number below 45 have a long home page URL.
 fn create_used_client(fixture: &ConsoleFixture, number: u8) {
     let id = ClientId::parse(&format!("app{number:02}")).unwrap();
+    let home_page = if number < 45 { format!("https://a.example/{}", "p".repeat(1_900)) } else { String::new() };
     let fields = serde_json::json!({
         "client_name": format!("App {number:02}"), "grant_types": ["authorization_code"], "scope": "openid",
-        "redirect_uris": ["https://a.example/cb"], "client_uri": format!("https://a.example/{}", "p".repeat(1_900)),
+        "redirect_uris": ["https://a.example/cb"],
+        "client_uri": home_page,
     });
     let query = [("response_type", "code"), ("client_id", id.as_str()), ("redirect_uri", "https://a.example/cb")];
     let request = AuthorizationRequest::parse(&query.map(|(name, value)| (name.into(), value.into()))).unwrap().request;
@@ -118,9 +120,9 @@ fn create_used_client(fixture: &ConsoleFixture, number: u8) {
 }
 
 #[tokio::test]
-async fn used_clients_that_do_not_fit_on_the_first_page_are_on_a_later_one() {
+async fn every_used_client_is_on_some_page_when_they_do_not_fit_on_the_first() {
     let fixture = ConsoleFixture::new();
-    (0..45).for_each(|number| create_used_client(&fixture, number));
+    (0..48).for_each(|number| create_used_client(&fixture, number));
     let mira = fixture.browser("mira");
     let (mut url, mut text) = (Some("/home".to_owned()), String::new());
     while let Some(current) = url {
@@ -130,7 +132,7 @@ async fn used_clients_that_do_not_fit_on_the_first_page_are_on_a_later_one() {
         assert!(url.is_some() || current != "/home", "the clients do not fit on one page");
         text += &page.text;
     }
-    assert_eq!((0..45).filter(|number| text.contains(&format!("App {number:02}"))).count(), 45);
+    assert_eq!((0..48).filter(|number| text.contains(&format!("App {number:02}"))).count(), 48);
 }
 
 #[tokio::test]

@@ -24,7 +24,7 @@ use woad_ui::layout::PageLayout;
 use woad_ui::urls;
 
 use crate::path::IdPath;
-pub(crate) use used::list_used;
+pub(crate) use used::{UsedClient, list_used};
 
 /// The page from which all other pages of this section are reached.
 const PATH: &str = "/account/applications";

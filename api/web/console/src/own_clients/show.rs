@@ -27,6 +27,7 @@ use super::used::list_used;
 use super::{create, csrf_token, href};
 
 const PAGE: PageSelector = PageSelector { parameter: "from", size: 20 };
+const OWNED_PAGE: PageSelector = PageSelector { parameter: "owned", size: 20 };
 
 #[derive(Template)]
 #[template(path = "own_clients.html")]
@@ -39,6 +40,7 @@ struct OwnClientListPage {
     /// Whether more clients have access than are shown.
     has_more: bool,
     owned: Vec<OwnClientRow>,
+    owned_paging: Pagination,
     /// The URL for registering a client; `None` if the realm allows no registration.
     register_url: Option<&'static str>,
 }
@@ -154,6 +156,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             });
         }
         let authorized_count = accesses.clients.iter().filter(|entry| entry.access.is_some()).count();
+        let (owned, owned_range) = (list_own_clients(&request, reader)?, OWNED_PAGE.range(&request.page.call));
         let layout = request.layout(view, MenuSection::OwnApplications)?;
         Ok(OwnClientListPage {
             csrf: csrf_token(&layout),
@@ -161,7 +164,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             used,
             paging: Pagination::for_selector(lang, &request.page.call, PAGE, accesses.clients.len()),
             has_more: accesses.has_more,
-            owned: list_own_clients(&request, reader)?,
+            owned_paging: Pagination::for_selector(lang, &request.page.call, OWNED_PAGE, owned.len()),
+            owned: owned.into_iter().take(owned_range.end).skip(owned_range.start).collect(),
             register_url: (realm.row.client_registration_policy()? != ClientRegistrationPolicy::Disabled)
                 .then_some(create::PATH),
             layout,
