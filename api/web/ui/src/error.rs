@@ -6,6 +6,7 @@ use http::header::ACCEPT_LANGUAGE;
 use http::{HeaderMap, HeaderValue};
 use woad_enrolment::forgotten_password;
 use woad_http::HttpRequestError;
+use woad_http::limits::MAX_FORM_BYTES;
 use woad_http::page::{ErrorPage, PageCall, PageErrorKind, PageRenderer, render_error_page};
 use woad_identity::protocols::oauth::authorize::FormPostResponse;
 
@@ -94,6 +95,9 @@ fn error_message(lang: Lang, page: &ErrorPage) -> String {
     match (page.kind, page.retry_after) {
         (PageErrorKind::Throttled, Some(seconds)) => {
             lang.with("error-throttled-wait", "duration", format_duration(lang, seconds))
+        }
+        (PageErrorKind::Rejected(HttpRequestError::BodyTooLarge), _) => {
+            lang.with("error-form-too-large", "size", MAX_FORM_BYTES / 1024)
         }
         (error, _) => lang.text(&format!("error-{}", error.name())),
     }

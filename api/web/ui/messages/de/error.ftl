@@ -40,3 +40,4 @@ error-no-realm-title = Hier antwortet niemand
 error-no-realm = Unter dieser Adresse wird keine Organisation bedient.
 error-refused-title = Diese Anfrage lässt sich nicht beantworten
 error-refused = Sie wurde abgewiesen, bevor jemand ansah, was sie will:
+error-form-too-large = Das Formular enthält zu viele Daten, daher wurde nichts gespeichert. Die meisten Formulare nehmen { $size } KiB an. Gehen Sie zurück und geben Sie einen kürzeren Text ein oder wählen Sie eine kleinere Datei.

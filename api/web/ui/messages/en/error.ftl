@@ -40,3 +40,4 @@ error-no-realm-title = Unknown site
 error-no-realm = No organisation is set up at this address.
 error-refused-title = Request rejected
 error-refused = The request was rejected for this reason:
+error-form-too-large = The form contains too much data, so nothing was saved. Most forms accept { $size } KiB. Go back, and enter a shorter text or choose a smaller file.

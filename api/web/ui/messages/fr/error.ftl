@@ -40,3 +40,4 @@ error-no-realm-title = Personne ne répond ici
 error-no-realm = Aucune organisation n’est servie à cette adresse.
 error-refused-title = Cette requête ne peut pas recevoir de réponse
 error-refused = Elle a été refusée avant même que son contenu soit examiné :
+error-form-too-large = Le formulaire contient trop de données : rien n’a été enregistré. La plupart des formulaires acceptent { $size } Kio. Revenez en arrière, puis saisissez un texte plus court ou choisissez un fichier plus petit.

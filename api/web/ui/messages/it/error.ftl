@@ -40,3 +40,4 @@ error-no-realm-title = Qui non risponde nessuno
 error-no-realm = A questo indirizzo non c’è alcuna organizzazione.
 error-refused-title = Questa richiesta non può avere risposta
 error-refused = È stata rifiutata prima ancora di esaminarne il contenuto:
+error-form-too-large = Il modulo contiene troppi dati, quindi non è stato salvato nulla. La maggior parte dei moduli accetta { $size } KiB. Torni indietro e inserisca un testo più breve o scelga un file più piccolo.
