@@ -176,5 +176,7 @@ async fn search_finds_a_name_on_any_page() {
             && search_page.contains_text("N11 Lund")
             && !search_page.contains_text("N10 Lund")
     );
+    let rejected = alice.submit_form("/requests", &search_page, &[("act", "approve")]).await;
+    assert!(rejected.status == 400 && rejected.contains_text("1 request matches."), "an error keeps the search");
     assert!(alice.get("/requests?search=zzz").await.contains_text("No request matches."));
 }

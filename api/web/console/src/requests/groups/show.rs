@@ -24,7 +24,7 @@ use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputKind};
 use woad_ui::layout::PageLayout;
 use woad_ui::page_request::PageRequest;
-use woad_ui::{page, time_format};
+use woad_ui::{page, time_format, urls};
 
 /// The number of requests on a page. Their notes are shown in full.
 const MAX_ROWS: usize = 25;
@@ -53,6 +53,8 @@ struct GroupRequestsPage {
     count: String,
     /// The search text; `None` if there are too few requests to show a search field.
     search: Option<String>,
+    /// The URL of the form, with which an error shows the same rows again.
+    action: String,
     rows: Vec<GroupRequestRow>,
     /// Whether there are more requests than the page shows.
     has_more: bool,
@@ -180,6 +182,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRe
         error: None,
         errors: FormErrors::empty(),
         count,
+        action: urls::build("/requests/groups", &[(SEARCH, &search)]),
         search: (total > 10 || !search.is_empty()).then_some(search),
         rows,
         has_more,

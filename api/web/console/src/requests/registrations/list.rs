@@ -18,7 +18,7 @@ use super::{PAGE_SIZE, outcome};
 use crate::requests::tabs::{RequestsTab, TabLink, build_tabs};
 use woad_ui::error::PageError;
 use woad_ui::layout::PageLayout;
-use woad_ui::page;
+use woad_ui::{page, urls};
 
 const SEARCH: &str = "search";
 /// The query parameter with the number of requests to skip, because earlier pages showed them.
@@ -39,6 +39,8 @@ struct RegistrationListPage {
     count: String,
     /// The search text; `None` if there are too few requests to show a search field.
     search: Option<String>,
+    /// The URL of the form, with which an error shows the same rows again.
+    action: String,
     rows: Vec<RegistrationRow>,
     /// The rejection reason that was entered.
     reason: String,
@@ -105,6 +107,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Registr
         all_succeeded,
         error: None,
         count,
+        action: urls::build("/requests", &[(AFTER, request.query_param(AFTER)), (SEARCH, &search)]),
         search: (total > SEARCH_THRESHOLD || !search.is_empty()).then_some(search),
         reason: request.form().get("reason").unwrap_or_default().to_owned(),
         next,
