@@ -17,7 +17,7 @@ use crate::time::{format_day, format_timestamp};
 
 /// The number of days for which statistics are kept.
 const MAX_DAYS: u32 = 400;
-/// The number of client statistics records that one step reads.
+/// The number of statistics records that one step reads.
 const RECORDS_PER_STEP: usize = 1_000;
 
 fn parse_days(parameters: &ReportParameters, default: u32, max: u32) -> Result<u32, AuthorizationError> {
@@ -38,27 +38,43 @@ fn parse_period(
     Ok((today + 1).saturating_sub(parse_days(parameters, 30, MAX_DAYS)?)..=today)
 }
 
+/// The counts of all nodes for one day.
+#[derive(Default)]
+struct DayTotals {
+    users: u64,
+    sign_ins: u64,
+    tokens: u64,
+}
+
 /// Starts the report of signed-in users, sign-ins and tokens per day.
 pub(super) fn start_daily_usage(
     view: &View<'_>,
     parameters: &ReportParameters,
 ) -> AuthorizationResult<(ReportColumns, ReportStep)> {
-    let mut period = parse_period(view, parameters)?;
+    let period = parse_period(view, parameters)?;
+    let mut after = period.start().checked_sub(1).map(|previous_day| (previous_day, u64::MAX));
+    let mut totals: BTreeMap<u32, DayTotals> = period.map(|day| (day, DayTotals::default())).collect();
     let step: ReportStep = Box::new(move |view, realm, table| {
         table.next = None;
-        for number in period.by_ref().take(50) {
-            let nodes = view.scan::<DailyStats>(&(realm.key.clone(), number), None, usize::MAX)?;
-            let sum_nodes = |field: fn(&stats::DailyStatsRecord) -> u64| {
-                nodes.iter().map(|node| field(&node.row)).sum::<u64>().into()
-            };
-            table.rows.push(vec![
-                format_day(number),
-                sum_nodes(|row| row.users.iter().sum()),
-                sum_nodes(|row| row.sign_ins),
-                sum_nodes(|row| row.tokens),
-            ]);
+        // One scan covers many days, because opening an iterator costs more as the database grows.
+        let after_key = after.map(|(day, node)| (realm.key.clone(), day, node));
+        let page = view.scan::<DailyStats>(&realm.key, after_key.as_ref(), RECORDS_PER_STEP)?;
+        for record in &page {
+            let (_, day, node) = record.key;
+            if let Some(total) = totals.get_mut(&day) {
+                total.users += record.row.users.iter().sum::<u64>();
+                total.sign_ins += record.row.sign_ins;
+                total.tokens += record.row.tokens;
+            }
+            after = Some((day, node));
         }
-        Ok(!period.is_empty())
+        if page.len() == RECORDS_PER_STEP {
+            return Ok(true);
+        }
+        for (day, total) in &totals {
+            table.rows.push(vec![format_day(*day), total.users.into(), total.sign_ins.into(), total.tokens.into()]);
+        }
+        Ok(false)
     });
     Ok((&["day", "people", "sign_ins", "tokens"], step))
 }

@@ -28,6 +28,24 @@ async fn usage_has_charts_totals_and_the_newest_day_first() {
 }
 
 #[tokio::test]
+async fn usage_sums_all_nodes_and_only_the_days_of_the_period() {
+    let fixture = ConsoleFixture::new();
+    let counts = [(vo(), UsageCounts { tokens: 1, ..UsageCounts::default() })];
+    let today = stats::day_number(Timestamp(NOW_MS));
+    // The longest period has more records than one step of the report reads.
+    for day in today - 400..=today + 1 {
+        for node in [0, 1, u64::MAX] {
+            fixture.memory_store.run(|tx| stats::write_counts(tx, node, day, &counts)).unwrap();
+        }
+    }
+    let ada = fixture.browser("ada");
+    for (days, total) in [(2, "Total: 6"), (30, "Total: 90"), (400, "Total: 1,200")] {
+        let page = ada.get(&format!("/reports/usage?days={days}")).await;
+        assert!(page.contains_text(&format!("{total}<")), "{days}: {}", page.text);
+    }
+}
+
+#[tokio::test]
 async fn parameters_are_picked_and_invalid_ones_are_reported() {
     let fixture = ConsoleFixture::new();
     let ada = fixture.browser("ada");
