@@ -125,11 +125,8 @@ async fn render_once(request: &AuthenticatedRequest, id: &str, errors: FormError
                 PanelForm::post(request, "set", build_inputs(lang, Some(organisation), sources), "panel-save")
                     .with_hidden("name", id),
             ));
-            side_parts.extend([
-                PanelPart::Heading(lang.text("organisations-delete-title")),
-                PanelPart::Text(lang.text("organisations-delete-text")),
-                PanelPart::Buttons(vec![ActionButton::new(lang.text("panel-delete") + "…", "delete", id)]),
-            ]);
+            let delete = ActionButton::new(lang.text("panel-delete") + "…", "delete", id);
+            side_parts.push(PanelPart::DangerZone(lang.text("organisations-delete-text"), delete));
         }
         Panel { title: organisation.name.clone(), back_link: Some((PATH, title)), parts, ..Panel::default() }
     };

@@ -52,11 +52,7 @@ impl PageRenderer for DefaultPageRenderer {
             detail,
             next: build_next_link(lang, page),
             reference: shorten_reference(&page.reference).to_owned(),
-            layout: PageLayout {
-                // The store is not read here, so it is unknown whether the realm has a logo.
-                logo_url: page.realm.as_ref().map(|_| "/woad/logo?or=icon".to_owned()),
-                ..PageLayout::minimal(lang, page.realm.as_ref())
-            },
+            layout: PageLayout::minimal(lang, page.realm.as_ref()),
         };
         page::render(page.kind.status(), &template)
     }

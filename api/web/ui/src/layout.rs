@@ -39,12 +39,14 @@ pub struct PageLayout {
 }
 
 impl PageLayout {
-    /// Creates a layout for error pages, which may be needed before the realm is known.
+    /// Creates a layout without reading the store, for pages such as errors, which may be needed before the realm is
+    /// known.
     pub fn minimal(lang: Lang, realm: Option<&StoredRecord<Realms>>) -> Self {
         Self {
             lang,
             organisation: realm.map(organisation_name).unwrap_or_default(),
-            logo_url: None,
+            // Whether the realm has a logo is unknown here, so the URL falls back to Woad's icon.
+            logo_url: realm.map(|_| "/woad/logo?or=icon".to_owned()),
             accent: realm.and_then(|realm| realm.row.accent()),
             help_url: realm.and_then(|realm| support::href(&realm.row)),
             privacy_url: realm.map(|realm| realm.row.privacy_url.clone()).filter(|url| !url.is_empty()),

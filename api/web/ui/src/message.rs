@@ -26,6 +26,13 @@ pub struct PageMessage {
 struct MessagePage {
     layout: PageLayout,
     message: PageMessage,
+    status: StatusCode,
+}
+
+impl MessagePage {
+    fn tone_and_icon(&self) -> (&'static str, &'static str) {
+        if self.status.is_success() { ("info", "info") } else { ("warn", "alert") }
+    }
 }
 
 /// Renders the message page.
@@ -34,5 +41,5 @@ struct MessagePage {
 /// When the store is unavailable.
 pub async fn render(request: &PageRequest, status: StatusCode, message: PageMessage) -> Result<Response, PageError> {
     let layout = request.view(Freshness::Local, |view| request.layout(view)).await?;
-    Ok(page::render(status, &MessagePage { layout, message }))
+    Ok(page::render(status, &MessagePage { layout, message, status }))
 }

@@ -51,10 +51,11 @@ struct PanelPage {
 }
 
 impl Panel {
-    /// Returns the cards of each column that has any. Each heading starts a card, and each form ends one.
+    /// Returns the cards of each column that has any. Each heading and danger zone starts a card, and each form ends
+    /// one.
     fn columns(&self) -> Vec<Vec<&[PanelPart]>> {
         let is_same_card = |part: &PanelPart, next: &PanelPart| {
-            !matches!(part, PanelPart::Form(_)) && !matches!(next, PanelPart::Heading(_))
+            !matches!(part, PanelPart::Form(_)) && !matches!(next, PanelPart::Heading(_) | PanelPart::DangerZone(..))
         };
         let columns = [&self.parts, &self.side_parts].into_iter().filter(|parts| !parts.is_empty());
         columns.map(|parts| parts.chunk_by(is_same_card).collect()).collect()

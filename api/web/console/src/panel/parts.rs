@@ -39,6 +39,8 @@ pub(crate) struct TableCell {
     pub(crate) href: Option<String>,
     /// The tone, if the text is shown as a badge.
     pub(crate) tone: Option<&'static str>,
+    /// Whether the text names a user, who is shown with an avatar in a panel's first column.
+    pub(crate) is_user: bool,
     pub(crate) buttons: Vec<ActionButton>,
 }
 
@@ -92,6 +94,8 @@ pub(crate) enum PanelPart {
     /// A row of links, each a URL and a label.
     Links(Vec<(String, String)>),
     Buttons(Vec<ActionButton>),
+    /// A card of its own with a destructive action and a description of its effect.
+    DangerZone(String, ActionButton),
     Table(Vec<String>, Vec<Vec<TableCell>>),
     Form(PanelForm),
 }

@@ -23,7 +23,7 @@ use woad_ui::picker::PickerKind;
 use woad_ui::{time_format, urls};
 
 use super::export;
-use super::rows::build_cell;
+use super::rows::{build_cell, user_link};
 use crate::panel::{
     self, ActionButton, Panel, PanelForm, PanelPart, TableCell, build_table, cell_text, checkbox_input, field_value,
     optional_input, optional_value, required_input,
@@ -160,6 +160,18 @@ fn build_buttons(request: &AuthenticatedRequest, id: &str, items: &ReportTable, 
     TableCell::buttons(buttons.collect())
 }
 
+/// Names the user of an item. Reviewers who may not read the realm see only the username.
+fn build_user_cell(
+    view: &View<'_>,
+    request: &AuthenticatedRequest,
+    items: &ReportTable,
+    row: &[Value],
+) -> Result<TableCell, AbortError> {
+    let can_read = request.has_permission(view, Permission::ReadRealm)?;
+    let link = if can_read { user_link(view, request, &cell_text(items, row, "id"))? } else { None };
+    Ok(TableCell { is_user: true, ..link.unwrap_or_else(|| cell_text(items, row, "name").into()) })
+}
+
 /// Builds the card with the progress of a campaign and one page of its items.
 fn build_items(
     view: &View<'_>,
@@ -178,7 +190,10 @@ fn build_items(
     let (rows, page_links) = panel::paginate(request, &[("name", id.as_str())], &items.rows);
     let mut table = Vec::new();
     for row in rows {
-        let cells = columns.iter().map(|(column, _)| build_cell(view, request, items, row, column));
+        let cells = columns.iter().map(|(column, _)| match *column {
+            "name" if cell_text(items, row, "holder") == "user" => build_user_cell(view, request, items, row),
+            _ => build_cell(view, request, items, row, column),
+        });
         let buttons = campaign.can_decide.then(|| Ok(build_buttons(request, &id, items, row)));
         table.push(cells.chain(buttons).collect::<Result<Vec<_>, _>>()?);
     }

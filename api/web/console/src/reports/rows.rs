@@ -65,10 +65,9 @@ pub(super) fn build_cell(
         return Ok(TableCell::link(request.lang().with("report-policy", "id", id), format!("/access/rules/{id}")));
     }
     if column == "user_name"
-        && let Ok(id) = UserId::parse(&cell_text(table, row, "user_id"))
-        && let Some(user) = request.authorize_read(view, Permission::ReadRealm)?.user(id)?
+        && let Some(link) = user_link(view, request, &cell_text(table, row, "user_id"))?
     {
-        return Ok(name_link(&display_name(&user.row), &user.row.user_name, format!("/people/{id}")));
+        return Ok(link);
     }
     if column == "client_id"
         && let Ok(id) = ClientId::parse(&cell.text)
@@ -77,6 +76,17 @@ pub(super) fn build_cell(
         return Ok(name_link(client_summary::display_name(&client), id.as_str(), clients::href(&id, "")));
     }
     Ok(cell)
+}
+
+/// Links a user by name. Returns `None` if no user has this ID.
+pub(super) fn user_link(
+    view: &View<'_>,
+    request: &AuthenticatedRequest,
+    id: &str,
+) -> Result<Option<TableCell>, AbortError> {
+    let Ok(id) = UserId::parse(id) else { return Ok(None) };
+    let user = request.authorize_read(view, Permission::ReadRealm)?.user(id)?;
+    Ok(user.map(|user| name_link(&display_name(&user.row), &user.row.user_name, format!("/people/{id}"))))
 }
 
 /// Links a name, followed by the identifier that distinguishes it from its namesakes.

@@ -139,6 +139,7 @@ async fn a_held_review_is_on_the_dashboard_and_is_approved_extended_or_cancelled
     assert!(ada.get("/overview").await.contains_text("/reviews?name=1"));
     let page = ada.get("/reviews?name=1").await;
     assert!(page.contains_text("Unanswered entries: 12. Users affected: 12."), "{}", page.text);
+    assert!(page.contains_text(&format!("href=\"/people/{}\"", UserId([0x60; 16]))), "{}", page.text);
     assert_eq!(woad_test_realm::accessible_names::find_ambiguous_names(&page.text), Vec::<String>::new());
     let send = async |fields: &[(&str, &str)]| ada.submit_form("/reviews", &page, fields).await;
 

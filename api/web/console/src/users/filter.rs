@@ -138,7 +138,8 @@ impl UserFilter {
             UserCategory::Expiring => Some("users-count-ending"),
         };
         let mut parts = vec![format_count(lang, number)];
-        parts.extend(category.map(|key| lang.text(key)));
+        // A category describes the users who were found, so it is omitted if there are none.
+        parts.extend(category.filter(|_| number != Some(0)).map(|key| lang.text(key)));
         if !self.group.is_empty() {
             parts.push(lang.with("users-count-group", "group", self.group.as_str()));
         }
