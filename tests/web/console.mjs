@@ -176,6 +176,8 @@ async function decide() {
   await unfold('Reject');
   await type('Reason', 'We do not know you.');
   await tick('Notify them by email');
+  // Enter on a checkbox must not press the form's first button, which approves.
+  await press('Enter');
   await push('Reject');
   await says('Ole Lind was rejected.');
   await follow(/^Memberships/);
@@ -183,6 +185,7 @@ async function decide() {
   await push('Approve');
   await says('is in the group river/water.');
   await tick(/staff$/);
+  await press('Enter');
   await unfold('Reject');
   await type('Reason', 'It is for those who work here.');
   await push('Reject');
