@@ -239,4 +239,6 @@ async fn member_pages_through_the_applications_that_they_own() {
     }
     let (mira, row) = (fixture.browser("mira"), "href=\"/account/applications/own/c");
     assert_eq!(count_rows(&mira, "/account/applications", "rel=\"next\"", row).await, 70);
+    let beyond_the_end = mira.get("/account/applications?owned=100").await;
+    assert!(beyond_the_end.contains_text("/account/applications/own/c169"), "{}", beyond_the_end.text);
 }

@@ -68,6 +68,19 @@ impl PageSelector {
         let from: usize = call.query.get(self.parameter).and_then(|from| from.parse().ok()).unwrap_or(0);
         from..from.saturating_add(call.fit_rows(self.size))
     }
+
+    /// Like [`range`](Self::range), but selects the last page if the position is beyond a list with `total` rows, as it
+    /// is in an old link to a list that has become shorter.
+    #[must_use]
+    pub fn range_within(self, call: &PageCall, total: usize) -> Range<usize> {
+        let range = self.range(call);
+        if range.start < total {
+            return range;
+        }
+        let size = call.fit_rows(self.size);
+        let from = total.saturating_sub(1) / size * size;
+        from..from + size
+    }
 }
 
 impl Pagination {
@@ -80,7 +93,12 @@ impl Pagination {
     /// Like [`new`](Self::new), for a list with a fixed page size.
     #[must_use]
     pub fn for_selector(lang: Lang, call: &PageCall, selector: PageSelector, total: usize) -> Self {
-        let range = selector.range(call);
+        Self::for_range(lang, call, selector, &selector.range(call), total)
+    }
+
+    /// Like [`for_selector`](Self::for_selector), for the page that shows the rows in `range`.
+    #[must_use]
+    pub fn for_range(lang: Lang, call: &PageCall, selector: PageSelector, range: &Range<usize>, total: usize) -> Self {
         let url_at = |from: usize| urls::with_parameters(call, &[(selector.parameter, &from.to_string())]);
         let mut args = FluentArgs::new();
         args.set("first", lang.format_number(range.start.saturating_add(1).min(total)));

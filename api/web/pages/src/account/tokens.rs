@@ -85,14 +85,15 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<TokensP
     tokens.sort_by_cached_key(|ActiveRefreshToken { client, family, .. }| {
         (display_name(client).to_lowercase(), client.key.1.clone(), Reverse(family.row.created_ms))
     });
-    let shown: Vec<_> = tokens.iter().take(PAGE.range(call).end).skip(PAGE.range(call).start).collect();
+    let range = PAGE.range_within(call, tokens.len());
+    let shown: Vec<_> = tokens.iter().take(range.end).skip(range.start).collect();
     let mut clients = Vec::new();
     for group in shown.chunk_by(|left, right| left.client.key == right.client.key) {
         let rows = group.iter().map(|token| TokenRow::new(lang, token)).collect::<Result<Vec<_>, _>>()?;
         clients.extend(group.first().map(|token| (display_name(&token.client).to_owned(), rows)));
     }
     let (layout, csrf) = page_layout::load(request, view, MenuSection::Tokens)?;
-    Ok(TokensPage { layout, csrf, clients, paging: Pagination::for_selector(lang, call, PAGE, tokens.len()) })
+    Ok(TokensPage { layout, csrf, clients, paging: Pagination::for_range(lang, call, PAGE, &range, tokens.len()) })
 }
 
 /// Handles `GET /account/tokens`.
