@@ -111,6 +111,7 @@ async fn tampered_request_gains_neither_another_acs_url_nor_weaker_authenticatio
     ] {
         let page = browser.submit(&form).await?;
         ensure!(page.response()?.status >= 400 && page.response()?.body.contains(expected), "{page:?}");
+        ensure!(!page.response()?.body.contains("Your institution"), "the title blames the wrong party: {page:?}");
     }
     for (form, parameter, page, status) in [
         (authn_request_form("", MFA_CONTEXT), "&acr_values=", "/login/", "NoAuthnContext"),

@@ -70,7 +70,7 @@ export async function readAuditLog() {
 
 export async function readReports() {
   const admin = await administer('Reports', 'Weak spots');
-  await admin.says('Administrators need no second factor');
+  await admin.says('Administrators can sign in without a second factor');
   admin.report('Read a report');
   await admin.menu('Reports');
   await admin.follow('Who has access to what');

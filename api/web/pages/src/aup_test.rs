@@ -32,7 +32,12 @@ async fn sign_in_passes_the_aup_before_returning_to_client() {
     assert_eq!((response.status, response.location()), (303, "/login/rules"));
     assert!(is_login_redirect(&browser.get("/account").await), "the user is not signed in yet");
     let page = browser.get("/login/rules").await;
-    for text in ["Be <b>kind</b>.", "https://example.org/aup", "You are signing as", "accept the policy to continue."] {
+    for text in [
+        "Be <b>kind</b>.",
+        "https://example.org/aup",
+        "You are accepting this policy as",
+        "accept the policy to continue.",
+    ] {
         assert!(page.contains_text(text), "{text}: {}", page.text);
     }
     let policy = page.headers["content-security-policy"].to_str().unwrap();

@@ -142,7 +142,7 @@ async fn invalid_requests_get_html_error_pages() {
     let large = format!("username={}", "x".repeat(70_000));
     let response = browser.send("POST", "/login", &[("content-type", FORM_CONTENT_TYPE)], &large).await;
     assert_eq!(response.status, 413);
-    assert!(response.contains_text("the body is too large") && response.contains_text("accept 64 KiB"));
+    assert!(response.contains_text("accept 64 KiB") && !response.contains_text("the body is too large"));
     for media in ["application/json", "multipart/form-data; boundary=x", "text/plain"] {
         let response = browser.send("POST", "/login", &[("content-type", media)], "{}").await;
         assert_eq!(response.status, 415, "{media}");

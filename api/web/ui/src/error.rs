@@ -40,7 +40,10 @@ impl PageRenderer for DefaultPageRenderer {
         let key = format!("error-{}", page.kind.name());
         let detail = match page.kind {
             PageErrorKind::Rejected(
-                HttpRequestError::NotFound | HttpRequestError::Internal | HttpRequestError::Misdirected,
+                HttpRequestError::NotFound
+                | HttpRequestError::Internal
+                | HttpRequestError::Misdirected
+                | HttpRequestError::BodyTooLarge,
             ) => None,
             PageErrorKind::Rejected(rejection) => Some(rejection.to_string()),
             PageErrorKind::ClientDocument(error) => Some(error.to_string()),

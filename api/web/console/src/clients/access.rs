@@ -8,6 +8,7 @@ use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
 use woad_identity::clients::client::{self, Client, ClientOperationError, ClientPatch, Clients};
 use woad_identity::realms::realm;
+use woad_identity::tokens::consent::ClientUserCount;
 use woad_identity::{ClientId, TxResult, fail};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary::ClientSummary;
@@ -96,8 +97,11 @@ fn describe_usage(
     let reader = request.authorize_read(view, Permission::ReadClients)?;
     let with_day = |key, ms| (ms != 0).then(|| lang.with(key, "day", time_format::format_date(lang, ms).text));
     let users = reader.count_client_users(id)?;
+    // "Nobody uses it" already implies that no use is recorded.
+    let says_nobody = has_users && matches!(users, ClientUserCount::Exact(0));
+    let never_used = (!says_nobody).then(|| lang.text("client-page-page-never"));
     let sentences = [
-        with_day("client-page-page-used", row.last_used_ms).or_else(|| Some(lang.text("client-page-page-never"))),
+        with_day("client-page-page-used", row.last_used_ms).or(never_used),
         has_users.then(|| format_user_count(lang, users)),
         row.approved_for_everybody.then(|| lang.text("client-page-page-approved")),
         row.dynamically_registered.then(|| lang.text("client-page-page-registered")),

@@ -60,13 +60,28 @@ fn list_secrets(lang: Lang, client: &Client, now: Timestamp) -> Vec<SecretRow> {
     rows.collect()
 }
 
+fn grant_label(lang: Lang, grant: GrantType) -> String {
+    lang.text(match grant {
+        GrantType::AuthorizationCode => "clients-grant-code",
+        GrantType::RefreshToken => "clients-grant-refresh",
+        GrantType::DeviceCode => "clients-grant-device",
+        GrantType::ClientCredentials => "clients-grant-itself",
+        GrantType::TokenExchange => "clients-grant-exchange",
+        GrantType::Password => "clients-grant-password",
+        // The settings have no checkbox, and therefore no label, for these.
+        GrantType::Implicit | GrantType::JwtBearer | GrantType::Redelegate => {
+            return grant.name().rsplit(':').next().unwrap_or_default().to_owned();
+        }
+    })
+}
+
 fn list_facts(lang: Lang, client: &Client) -> Result<Vec<(&'static str, String)>, AbortError> {
     if let Some(saml) = &client.saml {
         return Ok(vec![("clients-saml-entity", saml.service_provider.entity_id.clone())]);
     }
     let method = client.auth_method()?;
     let grants = GrantType::ALL.iter().filter(|grant| client.allows_grant(**grant));
-    let grants: Vec<&str> = grants.filter_map(|grant| grant.name().rsplit(':').next()).collect();
+    let grants: Vec<String> = grants.map(|grant| grant_label(lang, *grant)).collect();
     let method_name = format!("{} {}", method.name(), client.certificate_name);
     let mut facts = vec![("clients-method", method_name), ("client-keys-grants", grants.join(", "))];
     if client.allows_grant(GrantType::AuthorizationCode) {

@@ -253,7 +253,11 @@ async fn render_once(request: &AuthenticatedRequest, id: &str, errors: FormError
         parts.extend(warnings);
         parts.sort_by_key(|part| !matches!(part, PanelPart::Warning(_)));
         let will_revoke = campaign.revokes_unanswered && matches!(campaign.state, "collecting" | "open");
-        let notes = [subject_label(lang, campaign), state_label(lang, campaign)]
+        let subject = match &campaign.group {
+            Some(group) => lang.with("reviews-of-group", "name", group.as_str()),
+            None => subject_label(lang, campaign),
+        };
+        let notes = [subject, state_label(lang, campaign)]
             .into_iter()
             .chain(will_revoke.then(|| lang.text("reviews-revoke-unanswered")))
             .collect();

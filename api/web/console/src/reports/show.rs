@@ -148,9 +148,12 @@ pub(super) async fn show(
             }
             Err(error) => {
                 let message = panel::error_message(request.lang(), &error);
-                match template.form.inputs.first() {
-                    Some(input) => template.errors.push(input.id.clone(), message),
-                    None => template.failure = Some(message),
+                if let Some(input) = template.form.inputs.first() {
+                    template.errors.push(input.id.clone(), message);
+                } else {
+                    // The rejected period is not offered as a tab.
+                    template.form.tabs.retain(|(.., is_selected)| !is_selected);
+                    template.failure = Some(message);
                 }
             }
         },

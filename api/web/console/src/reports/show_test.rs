@@ -63,6 +63,7 @@ async fn parameters_are_picked_and_invalid_ones_are_reported() {
         let page = ada.get(&format!("/reports/{query}")).await;
         assert!(page.status == 400 && page.contains_text("role=\"alert\""), "{query}: {}", page.text);
     }
+    assert!(!ada.get("/reports/usage?days=401").await.contains_text("401 days"));
 }
 
 #[tokio::test]

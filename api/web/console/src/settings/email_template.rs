@@ -12,11 +12,13 @@ use woad_http::page::{PageCall, PageErrorKind, UploadCall};
 use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
 use woad_ui::field_change::FieldChange;
 use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
-use woad_ui::form_fields::ACTION_FIELD;
+use woad_ui::form_fields::{ACTION_FIELD, CONFIRMATION_FIELD};
+use woad_ui::html::plain;
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputKind};
 use woad_ui::layout::PageLayout;
@@ -155,6 +157,36 @@ pub(super) async fn show(
     render(&request, &path, &template_key, FormErrors::empty()).await
 }
 
+/// Replaces a custom template with the default, once the caller has confirmed it.
+async fn reset(
+    request: &AuthenticatedRequest,
+    path: &EmailTemplatePath,
+    template_key: &EmailTemplateKey,
+) -> Result<Response, PageError> {
+    let lang = request.lang();
+    if !request.has_confirmed(RESET) {
+        request.read(|view| request.authorize_read(view, Permission::Administer).map(drop)).await?;
+        let prompt = ConfirmationPrompt {
+            title: lang.text("settings-email-reset-question"),
+            text: vec![plain(&lang.text("settings-email-reset-text"))],
+            submit: lang.text("settings-email-reset"),
+            action: href(path),
+            fields: vec![(ACTION_FIELD.to_owned(), RESET.to_owned())],
+            confirmation_value: RESET.to_owned(),
+            is_destructive: true,
+            back_url: href(path),
+            ..ConfirmationPrompt::default()
+        };
+        return request.render_confirmation(MenuSection::Settings, prompt).await;
+    }
+    // On a repeated submission the default template is already in place.
+    let reset = request.transact(|tx| {
+        Ok(overrides::reset(tx, request.realm(), template_key, &request.caller)?.map(|result| result.is_ok()))
+    });
+    reset.await?;
+    request.redirect_with_outcome(&href(path), FlashMessage::success(lang.text("settings-email-is-usual"))).await
+}
+
 /// `POST /settings/mails/{letter}/{language}`.
 pub(super) async fn submit(
     services: Services,
@@ -168,14 +200,7 @@ pub(super) async fn submit(
         return render(&request, &path, &template_key, FormErrors::empty()).await;
     }
     if action == Some(RESET) {
-        // On a repeated submission the default template is already in place.
-        let reset = request.transact(|tx| {
-            Ok(overrides::reset(tx, request.realm(), &template_key, &request.caller)?.map(|result| result.is_ok()))
-        });
-        reset.await?;
-        return request
-            .redirect_with_outcome(&href(&path), FlashMessage::success(lang.text("settings-email-is-usual")))
-            .await;
+        return reset(&request, &path, &template_key).await;
     }
     let result = request.transact(|tx| {
         let realm = load_realm(tx, &request)?;
@@ -196,8 +221,8 @@ pub(super) async fn submit(
             let outcome = FlashMessage::success(lang.text("settings-email-saved"));
             // Undo resets to the default template. It is not offered after a custom one, which would not fit into a
             // URL.
-            let outcome =
-                if was_customised { outcome } else { outcome.with_undo(href(&path), &[(ACTION_FIELD, RESET)]) };
+            let undo_fields = [(ACTION_FIELD, RESET), (CONFIRMATION_FIELD, RESET)];
+            let outcome = if was_customised { outcome } else { outcome.with_undo(href(&path), &undo_fields) };
             request.redirect_with_outcome(&href(&path), outcome).await
         }
         Err(message) => render(&request, &path, &template_key, FormErrors::single(TEXT, message)).await,

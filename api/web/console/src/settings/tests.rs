@@ -210,6 +210,19 @@ async fn email_template_is_previewed_saved_and_reset() {
 }
 
 #[tokio::test]
+async fn a_custom_email_template_is_reset_only_after_confirmation() {
+    let fixture = ConsoleFixture::new();
+    let browser = fixture.browser("ada");
+    let path = "/settings/mails/account-suspended/en";
+    let is_customised = async || browser.get("/settings/mails").await.contains_text("Customised");
+    browser.open_and_submit(path, &[("lines-text", "Subject: Bye\r\n\r\nBye {{ name }}")]).await;
+    let prompt = browser.open_and_submit(path, &[("act", "reset")]).await;
+    assert!(prompt.contains_text("Reset this template to its default?") && is_customised().await);
+    follow_redirect(&browser, &browser.submit_form(path, &prompt, &[]).await).await;
+    assert!(!is_customised().await);
+}
+
+#[tokio::test]
 async fn readers_see_settings_but_cannot_change_them() {
     let fixture = ConsoleFixture::new();
     for (role, user) in [(Role::Reader, MIRA), (Role::UserAdministrator, BEN)] {

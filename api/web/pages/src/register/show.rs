@@ -31,7 +31,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     let message = PageMessage {
         title: lang.text("register-sent-title"),
         text: paragraphs.into(),
-        next: Some(("/register".to_owned(), lang.text("login-register"))),
+        next: Some(("/register".to_owned(), lang.text("register-again"))),
     };
     message::render(&page_request, StatusCode::OK, message).await
 }

@@ -24,13 +24,13 @@ pub(crate) fn generate_message_id(page_request: &PageRequest) -> Result<String, 
 /// act on it.
 pub(crate) async fn render_rejection(
     page_request: &PageRequest,
-    message_key: &str,
+    [title_key, message_key]: [&str; 2],
     reason: &str,
     is_malformed: bool,
 ) -> Result<Response, PageError> {
     let lang = page_request.lang;
     let message = PageMessage {
-        title: lang.text("saml-rejected-title"),
+        title: lang.text(title_key),
         text: vec![plain(&lang.text(message_key)), Safe(format!("<code lang=\"en\">{}</code>", escape_text(reason)))],
         next: Some(("/login".to_owned(), lang.text("login-title"))),
     };

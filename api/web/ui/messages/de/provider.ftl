@@ -37,6 +37,7 @@ saml-many-found = Es gibt mehr als diese. Tippen Sie mehr vom Namen.
 saml-none-found = Keine gefunden. Versuchen Sie den Namen auf Englisch oder in der Landessprache, oder den Ort.
 saml-other-way = Auf andere Weise anmelden
 saml-rejected-title = Die Antwort Ihrer Einrichtung wurde abgelehnt
+saml-application-rejected-title = Die Anfrage der Anwendung wurde abgelehnt
 saml-rejected = Sie sind nicht angemeldet. Bitte beginnen Sie noch einmal auf der Anmeldeseite. Geschieht es wieder, nennen Sie dem Helpdesk Ihrer Einrichtung diesen Grund:
 saml-logout-rejected = Sie sind hier womöglich noch angemeldet: Melden Sie sich auf Ihrer Kontoseite ab. Der Helpdesk Ihrer Einrichtung braucht diesen Grund:
 saml-no-identifier = Ihre Einrichtung hat nichts gesandt, woran Sie beim nächsten Mal zu erkennen wären. Bitten Sie ihren Helpdesk, diesem Dienst eine dauerhafte Kennung wie subject-id freizugeben.

@@ -35,6 +35,7 @@ register-too-many = Aus Ihrem Netz oder mit dieser Adresse kamen zu viele Anträ
 register-expired = Dieses Formular war abgelaufen. Bitte senden Sie es noch einmal ab.
 register-once-more = Bitte sehen Sie durch, was Sie ausgefüllt haben, und senden Sie es noch einmal ab.
 register-sent-title = Sehen Sie jetzt in Ihr Postfach
+register-again = Formular erneut ausfüllen
 register-sent = Wir haben eine Mail an die Adresse geschickt, die Sie angegeben haben. Öffnen Sie den Link darin innerhalb von sieben Tagen, dann geht Ihr Antrag weiter.
 register-sent-nothing = Nach einigen Minuten nichts da? Sehen Sie bei den unerwünschten Mails nach, oder füllen Sie das Formular noch einmal aus und prüfen Sie die Adresse.
 register-closed-title = Hier kann sich niemand bewerben

@@ -87,6 +87,8 @@ settings-email-error = Zeile { $line }: { $what }
 settings-email-values = Variablen
 settings-email-preview-of = Text mit Beispielwerten
 settings-email-reset = Zurück zum üblichen Text
+settings-email-reset-question = Zum üblichen Text zurückkehren?
+settings-email-reset-text = Ihr Text für diese E-Mail in dieser Sprache wird gelöscht. Das lässt sich nicht rückgängig machen.
 settings-email-saved = Diese E-Mail hat ab jetzt Ihren Text.
 settings-email-is-usual = Diese E-Mail hat wieder ihren üblichen Text.
 settings-email-languages = Sprache dieser Mail
@@ -162,7 +164,7 @@ settings-aup-nothing = Geben Sie den Text oder die URL der Richtlinie ein.
 settings-aup-long = Dieser Text ist zu lang oder hat unsichtbare Zeichen.
 settings-aup-past = Dieser Tag ist vorbei.
 settings-aup-early = Das ist möglich, sobald Ihr Betrieb ein Upgrade abgeschlossen hat.
-settings-aup-question = Alle um ihre Unterschrift bitten?
+settings-aup-question = Alle bitten, die Richtlinie zu unterschreiben?
 settings-aup-asks =
     { $count ->
         [one] { $users } Benutzer soll bis { $day } unterschreiben. Bis dahin ändert sich nichts.

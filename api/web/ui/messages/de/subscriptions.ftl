@@ -23,7 +23,7 @@ subscriptions-behind =
         [one] { $number } Eintrag des Audit-Logs ist noch nicht verarbeitet.
        *[other] { $number } Einträge des Audit-Logs sind noch nicht verarbeitet.
     }
-subscriptions-position = Position
+subscriptions-position = Position im Protokoll
 subscriptions-delivered = Letzte Zustellung
 subscriptions-never = Nie
 subscriptions-answer = Der letzte Versuch schlug fehl: { $answer }

@@ -23,7 +23,7 @@ question-back = Back
 kept-title = You have been signed out
 kept-text = Nothing was saved yet. What you typed is still here.
 kept-too-long = Nothing was saved, and your input was too long to keep. Please sign in and enter it again.
-kept-login = Sign in, in a new tab
+kept-login = Sign in (opens a new tab)
 kept-on = Back to the form
 
 paging-places = { $first }–{ $last } of { $total }

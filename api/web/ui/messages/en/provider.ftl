@@ -37,6 +37,7 @@ saml-many-found = Type more of the name to see other matches.
 saml-none-found = No institution found. Try its English name, its local name or its city.
 saml-other-way = Sign in another way
 saml-rejected-title = Your institution’s response was not accepted
+saml-application-rejected-title = The application’s request was not accepted
 saml-rejected = You are not signed in. Please begin again from the sign-in page. If it happens again, pass this reason on to your institution's help desk:
 saml-logout-rejected = You may still be signed in here: sign out on your account page. Your institution's help desk will want this reason:
 saml-no-identifier = Your institution did not send anything by which you could be recognised next time. Ask its help desk to release a lasting identifier, such as subject-id, to this service.

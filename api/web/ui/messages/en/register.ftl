@@ -35,6 +35,7 @@ register-too-many = Too many people have applied from your network, or with this
 register-expired = This form has expired. Please send it again.
 register-once-more = Please check your entries, and send the form again.
 register-sent-title = Check your email
+register-again = Fill in the form again
 register-sent = We have sent you an email. Open the link in it within seven days to confirm your request.
 register-sent-nothing = No email after a few minutes? Check your spam folder, or fill in the form again and check the address.
 register-closed-title = Registration is closed

@@ -1,6 +1,6 @@
 # The delivery status of emails.
 sent-emails-title = Sent emails
-sent-emails-summary = The delivery status of the emails of the last seven days.
+sent-emails-summary = The delivery status of emails from the last seven days.
 sent-emails-no-server = No SMTP server is configured, so emails are not sent. Ask your operator to configure one.
 sent-emails-test = Send a test email
 sent-emails-test-queued = A test email to { $address } was queued. Reload this page to follow its delivery.

@@ -87,6 +87,8 @@ settings-email-error = Line { $line }: { $what }
 settings-email-values = Variables
 settings-email-preview-of = Text with example values
 settings-email-reset = Reset to default
+settings-email-reset-question = Reset this template to its default?
+settings-email-reset-text = Your text for this email and language is deleted. This can’t be undone.
 settings-email-saved = The template was saved.
 settings-email-is-usual = The template was reset to its default.
 settings-email-languages = Template language
@@ -162,7 +164,7 @@ settings-aup-nothing = Enter the policy's text or its URL.
 settings-aup-long = The text is too long, or contains invisible characters.
 settings-aup-past = This date is in the past.
 settings-aup-early = This is possible once your operator has finished an upgrade.
-settings-aup-question = Ask all users to sign?
+settings-aup-question = Ask all users to sign the policy?
 settings-aup-asks =
     { $count ->
         [one] { $users } user is asked to sign by { $day }. Nothing changes before then.

@@ -23,7 +23,7 @@ subscriptions-behind =
         [one] { $number } entry of the audit log is not processed yet.
        *[other] { $number } entries of the audit log are not processed yet.
     }
-subscriptions-position = Position
+subscriptions-position = Audit log position
 subscriptions-delivered = Last delivery
 subscriptions-never = Never
 subscriptions-answer = The last attempt failed: { $answer }

@@ -37,6 +37,7 @@ saml-many-found = Il y en a d’autres. Précisez le nom.
 saml-none-found = Aucun résultat. Essayez son nom en anglais ou dans sa langue, ou sa ville.
 saml-other-way = Se connecter autrement
 saml-rejected-title = La réponse de votre établissement a été refusée
+saml-application-rejected-title = La demande de l’application a été refusée
 saml-rejected = La connexion n’a pas abouti. Recommencez depuis la page de connexion. Si cela se reproduit, transmettez ce motif à l’assistance de votre établissement :
 saml-logout-rejected = Votre session ici est peut-être encore ouverte : déconnectez-vous depuis la page de votre compte. L’assistance de votre établissement aura besoin de ce motif :
 saml-no-identifier = Votre établissement n’a rien transmis qui permette de vous reconnaître la prochaine fois. Demandez à son assistance de fournir à ce service un identifiant durable, tel que subject-id.

@@ -35,6 +35,7 @@ register-too-many = Trop de demandes sont arrivées de votre réseau ou avec cet
 register-expired = Ce formulaire avait expiré. Merci de l’envoyer de nouveau.
 register-once-more = Merci de relire votre saisie et d’envoyer de nouveau le formulaire.
 register-sent-title = Consultez maintenant votre messagerie
+register-again = Remplir à nouveau le formulaire
 register-sent = Nous avons envoyé un message à l’adresse indiquée. Ouvrez le lien qu’il contient dans les sept jours ; votre demande suivra alors son cours.
 register-sent-nothing = Toujours rien après quelques minutes ? Regardez dans les indésirables, ou remplissez de nouveau le formulaire en vérifiant l’adresse.
 register-closed-title = Les demandes de compte sont fermées

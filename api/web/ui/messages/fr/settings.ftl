@@ -87,6 +87,8 @@ settings-email-error = Ligne { $line } : { $what }
 settings-email-values = Variables
 settings-email-preview-of = Texte avec des valeurs d’exemple
 settings-email-reset = Revenir au texte habituel
+settings-email-reset-question = Revenir au texte habituel ?
+settings-email-reset-text = Votre texte pour ce message dans cette langue sera supprimé. Cette action est irréversible.
 settings-email-saved = Ce message utilise désormais votre texte.
 settings-email-is-usual = Ce message a retrouvé son texte habituel.
 settings-email-languages = Langue de ce message
@@ -162,7 +164,7 @@ settings-aup-nothing = Écrivez la charte, ou l’adresse où elle se trouve.
 settings-aup-long = Ce texte est trop long, ou contient des caractères invisibles.
 settings-aup-past = Ce jour est passé.
 settings-aup-early = Ce sera possible une fois la mise à niveau terminée par votre exploitant.
-settings-aup-question = Demander à tout le monde de signer ?
+settings-aup-question = Demander à tout le monde de signer la charte ?
 settings-aup-asks =
     { $count ->
         [one] { $users } utilisateur doit signer avant le { $day }. Rien ne change d’ici là.

@@ -23,7 +23,7 @@ subscriptions-behind =
         [one] { $number } entrée du journal d’audit reste à traiter.
        *[other] { $number } entrées du journal d’audit restent à traiter.
     }
-subscriptions-position = Position
+subscriptions-position = Position dans le journal
 subscriptions-delivered = Dernier envoi
 subscriptions-never = Jamais
 subscriptions-answer = La dernière tentative a échoué : { $answer }

@@ -37,6 +37,7 @@ saml-many-found = Ce ne sono altri. Digita una parte più lunga del nome.
 saml-none-found = Nessun risultato. Prova il nome in inglese o nella sua lingua, oppure la città.
 saml-other-way = Accedi in un altro modo
 saml-rejected-title = La risposta dell’istituto è stata rifiutata
+saml-application-rejected-title = La richiesta dell’applicazione è stata rifiutata
 saml-rejected = L’accesso non è riuscito. Ricomincia dalla pagina di accesso. Se succede di nuovo, comunica questo motivo all’assistenza del tuo istituto:
 saml-logout-rejected = La tua sessione qui potrebbe essere ancora aperta: esci dalla pagina del tuo account. All’assistenza del tuo istituto servirà questo motivo:
 saml-no-identifier = Il tuo istituto non ha inviato nulla che permetta di riconoscerti la prossima volta. Chiedi alla sua assistenza di rilasciare a questo servizio un identificativo stabile, come subject-id.

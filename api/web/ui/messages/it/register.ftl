@@ -35,6 +35,7 @@ register-too-many = Sono arrivate troppe richieste dalla Sua rete o con questo i
 register-expired = Questo modulo era scaduto. Lo invii di nuovo.
 register-once-more = Ricontrolli ciò che ha scritto e invii di nuovo il modulo.
 register-sent-title = Ora controlli la posta
+register-again = Compila di nuovo il modulo
 register-sent = Abbiamo inviato un’e-mail all’indirizzo indicato. Apra il link che contiene entro sette giorni; poi la Sua richiesta andrà avanti.
 register-sent-nothing = Dopo qualche minuto non è arrivato nulla? Guardi nella posta indesiderata, oppure compili di nuovo il modulo controllando l’indirizzo.
 register-closed-title = Non è possibile richiedere un account

@@ -87,6 +87,8 @@ settings-email-error = Riga { $line }: { $what }
 settings-email-values = Variabili
 settings-email-preview-of = Testo con valori di esempio
 settings-email-reset = Torna al testo abituale
+settings-email-reset-question = Tornare al testo abituale?
+settings-email-reset-text = Il Suo testo per questa e-mail in questa lingua sarà eliminato. L’operazione non può essere annullata.
 settings-email-saved = Da ora questa e-mail ha il Suo testo.
 settings-email-is-usual = Questa e-mail ha di nuovo il testo abituale.
 settings-email-languages = Lingua di questo messaggio
@@ -162,7 +164,7 @@ settings-aup-nothing = Scriva le condizioni, o l’indirizzo a cui si trovano.
 settings-aup-long = Questo testo è troppo lungo, o contiene caratteri invisibili.
 settings-aup-past = Questo giorno è passato.
 settings-aup-early = Sarà possibile quando il Suo gestore avrà completato un aggiornamento.
-settings-aup-question = Chiedere a tutti di firmare?
+settings-aup-question = Chiedere a tutti di firmare le condizioni?
 settings-aup-asks =
     { $count ->
         [one] { $users } utente deve firmare entro il giorno { $day }. Fino ad allora non cambia nulla.

@@ -23,7 +23,7 @@ subscriptions-behind =
         [one] { $number } voce del registro di audit è ancora da elaborare.
        *[other] { $number } voci del registro di audit sono ancora da elaborare.
     }
-subscriptions-position = Posizione
+subscriptions-position = Posizione nel registro
 subscriptions-delivered = Ultima consegna
 subscriptions-never = Mai
 subscriptions-answer = L’ultimo tentativo è fallito: { $answer }

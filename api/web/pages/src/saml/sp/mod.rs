@@ -78,5 +78,11 @@ async fn render_error_page(
     reason: &SamlMessageError,
 ) -> Result<Response, PageError> {
     let is_malformed = matches!(reason, SamlMessageError::Invalid(error) if error.is_malformed());
-    crate::saml::page::render_rejection(page_request, text_key, &reason.to_string(), is_malformed).await
+    crate::saml::page::render_rejection(
+        page_request,
+        ["saml-rejected-title", text_key],
+        &reason.to_string(),
+        is_malformed,
+    )
+    .await
 }
