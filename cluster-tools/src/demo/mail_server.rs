@@ -70,7 +70,12 @@ impl MailServer {
             } else if command == "DATA" {
                 writer.write_all(b"354 Continue\r\n").await?;
                 let mut message = String::new();
-                while let Some(line) = lines.next_line().await?.filter(|line| line != ".") {
+                loop {
+                    // A client abandons an email by closing the connection before the final dot.
+                    let Some(line) = lines.next_line().await? else { return Ok(()) };
+                    if line == "." {
+                        break;
+                    }
                     message.extend([line.strip_prefix('.').unwrap_or(&line), "\n"]);
                 }
                 self.save(&recipient, &message)?;

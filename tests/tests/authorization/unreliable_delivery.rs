@@ -110,7 +110,7 @@ async fn emails_arrive_once_although_the_relay_hangs_drops_throttles_and_rejects
     for name in names {
         fixture.woadctl(&format!("invitation create main {name}@{name}.woad.test"))?;
     }
-    receiver.wait_until("the deliverable emails have arrived", |state| state.matching("EMAIL").len() == 4).await?;
+    receiver.wait_until("the deliverable emails have arrived", |state| state.matching("EMAIL").len() >= 4).await?;
     let counts = names.map(|name| receiver.state().matching(&format!("EMAIL {name}@")).len());
     ensure!(counts == [0, 0, 1, 1, 1, 1] && receiver.state().matching("unknown@").len() == 1, "{counts:?}");
     fixture.cluster.finish().await

@@ -10,8 +10,7 @@ use raft_store_core::{AbortError, Read, StoreError};
 use tokio::time::{sleep, timeout};
 use woad_identity::RealmId;
 use woad_identity::events::outbox::{
-    self, ClaimStatus, DeliveryOutcome, EmailContent, MessageContent, MessageKey, MessageKind, MessageState,
-    OutboxEntryView, WebhookContent,
+    self, ClaimStatus, DeliveryOutcome, EmailContent, MessageContent, MessageKey, MessageKind, WebhookContent,
 };
 use woad_identity::realms::realm;
 use woad_outgoing::{EmailDeliveryError, FetchError, OutgoingEmail, sign_webhook};
@@ -50,18 +49,18 @@ impl DeliveryAttempt<'_> {
         let confirmed = self
             .dispatcher
             .throttled(self.ctx.read_and_permit_send(|view| {
-                let entry = outbox::load_entry(view, self.key, &caller)?;
+                // Since the message was selected, an earlier attempt may have completed or deferred it.
+                let entry =
+                    outbox::load_entry(view, self.key, &caller)?.filter(|entry| entry.message.row.is_due(view.now()));
                 let logo = load_logo(view, self.key, entry.as_ref().and_then(|entry| entry.content.as_ref()))?;
                 Ok((entry, logo))
             }))
             .await;
-        // The message may have been completed since it was selected, in which case its content is gone.
-        let is_waiting = |entry: &OutboxEntryView| matches!(entry.message.row.state(), Ok(MessageState::Waiting));
         let Ok(((entry, logo), permit)) = confirmed else {
             self.back_off().await;
             return DeliveryOutcome::NotAttempted;
         };
-        let progress = match entry.filter(is_waiting).map(|entry| entry.content) {
+        let progress = match entry.map(|entry| entry.content) {
             Some(Some(MessageContent::Email(email))) => self.send_email(&email, logo.as_deref(), permit).await,
             Some(Some(MessageContent::Webhook(webhook))) => self.send_webhook(&webhook).await,
             Some(Some(MessageContent::Logout(logout))) => self.send_logout(&logout).await,

@@ -151,7 +151,9 @@ mod tests {
 
     use raft_store_core::memory::MemoryStore;
     use raft_store_core::{Table, Timestamp, TxDecision};
-    use woad_identity::events::outbox::{EmailContent, MessageContent, MessageContents, MessageState};
+    use woad_identity::events::outbox::{
+        ClaimStatus, DeliveryOutcome, EmailContent, MessageContent, MessageContents, MessageState,
+    };
 
     use super::*;
     use crate::leadership::Leadership;
@@ -189,6 +191,19 @@ mod tests {
         let _ = timeout(Duration::from_secs(3), OutboxJob::default().run_round(&ctx)).await;
         let entry_view = memory.with_view(|view| outbox::load_entry(view, &key, &ctx.caller())).unwrap().unwrap();
         assert_eq!(entry_view.message.row.attempts, 0);
+    }
+
+    #[tokio::test]
+    async fn email_deferred_after_its_selection_is_not_attempted_early() {
+        let (memory, ctx, key) = store_with_email();
+        let selected = memory.with_view(outbox::list_due).unwrap().due.pop().unwrap();
+        let sender = ctx.dispatcher.sender(ctx.node);
+        let deferral = DeliveryOutcome::Deferred("421 Too many messages".to_owned());
+        memory.run(|tx| outbox::record_outcome(tx, &key, &sender, ClaimStatus::Unclaimed, &deferral)).unwrap();
+        assert!(ctx.dispatcher.try_start(&ctx, selected));
+        ctx.dispatcher.wait_for_attempt().await;
+        let row = memory.with_view(|view| outbox::load_entry(view, &key, &ctx.caller())).unwrap().unwrap().message.row;
+        assert_eq!((row.attempts, row.last_response.as_str()), (1, "421 Too many messages"));
     }
 
     #[tokio::test]

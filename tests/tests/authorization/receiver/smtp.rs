@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 use std::time::Instant;
 
-use anyhow::Result;
+use anyhow::{Context as _, Result};
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 
@@ -34,7 +34,7 @@ impl Receiver {
                 fault = self.state().receive("RCPT", recipient.clone());
             } else if line == "DATA" {
                 writer.write_all(b"354 continue\r\n").await?;
-                while lines.next_line().await?.is_some_and(|line| line != ".") {}
+                while lines.next_line().await?.context("the client abandoned the email")? != "." {}
                 self.state().requests.push(ReceivedRequest {
                     text: format!("EMAIL {recipient}"),
                     time: Instant::now(),

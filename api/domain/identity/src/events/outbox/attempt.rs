@@ -70,7 +70,7 @@ pub fn claim(tx: &mut Tx<'_>, key: &MessageKey, sender: &SenderProcess) -> TxRes
     let now = tx.now();
     let Some(mut stored) = tx.get::<Outbox>(key)? else { return fail(NotDueError) };
     // The message may have expired while a slow SMTP server was being asked whether it accepts it.
-    if !stored.row.has_state(MessageState::Waiting) || stored.row.next_ms > now.0 || stored.row.deadline_ms <= now.0 {
+    if !stored.row.is_due(now) || stored.row.deadline_ms <= now.0 {
         return fail(NotDueError);
     }
     if restore::is_pre_restore(tx, stored.revision)? {

@@ -54,7 +54,7 @@ pub fn list_due(view: &View<'_>) -> Result<DueMessages, AbortError> {
     let mut messages = DueMessages::default();
     let now_ms = view.now().0;
     for head in queue::list_heads(view)? {
-        if head.row.has_state(MessageState::Waiting) && head.row.next_ms <= now_ms {
+        if head.row.is_due(view.now()) {
             let prefix = (Queue::from_message(&head.key, &head.row)?.to_key(), head.row.priority().stored());
             messages.add_page(view.page_index::<MessagesByQueue>(&prefix, None, PAGE_SIZE)?, now_ms);
         }

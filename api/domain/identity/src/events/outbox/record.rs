@@ -199,6 +199,12 @@ impl OutboxMessage {
         Priority::from_stored(self.priority).unwrap_or(Priority::Notice)
     }
 
+    /// Whether the message is waiting, and the time for its next attempt has come.
+    #[must_use]
+    pub const fn is_due(&self, now: Timestamp) -> bool {
+        self.has_state(MessageState::Waiting) && self.next_ms <= now.0
+    }
+
     pub(super) const fn has_state(&self, state: MessageState) -> bool {
         self.state == state.stored() as u32
     }
