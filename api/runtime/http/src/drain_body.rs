@@ -1,9 +1,9 @@
 //! Drains the part of a request body that the handler left unread, within limits.
 //!
-//! A handler that rejects a request based on its headers (401, 403, 415) does not read the body. If the connection were
-//! then closed, a client that is still sending would see it break and never read the error (RFC 9112 §9.6). In HTTP/2
-//! the stream would be reset after the response. RFC 9113 §8.1 requires clients to keep the response, but curl 7.88 and
-//! others drop it.
+//! A handler that rejects a request based on its headers (401, 403, 413, 415) does not read the body. If the connection
+//! were then closed, a client that is still sending would see it break and never read the error (RFC 9112 §9.6). In
+//! HTTP/2 the stream would be reset after the response. RFC 9113 §8.1 requires clients to keep the response, but curl
+//! 7.88 and others drop it.
 
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -19,8 +19,11 @@ use hyper::body::{Body as HttpBody, Frame, SizeHint};
 
 use crate::limits::{DRAIN_TIMEOUT, MAX_DRAIN_BYTES};
 
-/// The slot that receives the rest of a request body when the handler drops it.
-pub(crate) struct BodyDrain(Arc<Mutex<Option<Body>>>);
+/// Receives the rest of a request body when the handler drops it.
+pub(crate) struct BodyDrain {
+    rest: Arc<Mutex<Option<Body>>>,
+    has_declared_length: bool,
+}
 
 impl BodyDrain {
     /// Wraps a request's body to capture any unread rest. Returns `None` if there is nothing to drain: there is no
@@ -35,14 +38,15 @@ impl BodyDrain {
             return (request, None);
         }
         let slot = Arc::new(Mutex::new(None));
-        let rest = Arc::clone(&slot);
-        (request.map(|body| Body::new(WatchedBody { body, ended: false, slot })), Some(Self(rest)))
+        let drain = Self { rest: Arc::clone(&slot), has_declared_length: content_length.is_some() };
+        (request.map(|body| Body::new(WatchedBody { body, ended: false, slot })), Some(drain))
     }
 
-    /// Drains the rest of the body in the background. A body that was rejected as too large is not drained.
+    /// Drains the rest of the body in the background. A body that was rejected as too large is drained only if its
+    /// declared length shows that it ends within the drain limit.
     pub(crate) fn drain(self, status: StatusCode) {
-        let rest = self.0.lock().unwrap_or_else(PoisonError::into_inner).take();
-        if let Some(body) = rest.filter(|_| status != StatusCode::PAYLOAD_TOO_LARGE) {
+        let rest = self.rest.lock().unwrap_or_else(PoisonError::into_inner).take();
+        if let Some(body) = rest.filter(|_| self.has_declared_length || status != StatusCode::PAYLOAD_TOO_LARGE) {
             tokio::spawn(tokio::time::timeout(DRAIN_TIMEOUT, discard_body(body)));
         }
     }
@@ -134,12 +138,14 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn unread_body_is_drained_up_to_a_limit_except_after_413() {
+    async fn unread_body_is_drained_up_to_a_limit() {
         let beyond = usize::try_from(MAX_DRAIN_BYTES).unwrap() / CHUNK + 100;
         assert_eq!(count_drained_chunks(20, StatusCode::UNAUTHORIZED, None).await, 20);
         let read = count_drained_chunks(beyond, StatusCode::UNAUTHORIZED, None).await;
         assert!(read < beyond, "{read} of {beyond} chunks");
         assert_eq!(count_drained_chunks(20, StatusCode::PAYLOAD_TOO_LARGE, None).await, 0);
+        let declared = Some(("content-length", "20000"));
+        assert_eq!(count_drained_chunks(20, StatusCode::PAYLOAD_TOO_LARGE, declared).await, 20);
         assert_eq!(count_drained_chunks(20, StatusCode::UNAUTHORIZED, Some(("expect", "100-continue"))).await, 0);
         assert_eq!(count_drained_chunks(20, StatusCode::UNAUTHORIZED, Some(("content-length", "2000000"))).await, 0);
     }

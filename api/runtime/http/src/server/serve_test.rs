@@ -141,6 +141,22 @@ async fn malformed_and_oversized_requests_get_their_status_and_lose_the_connecti
     }
 }
 
+#[tokio::test]
+async fn client_can_finish_sending_an_oversized_body_after_its_rejection() {
+    let server = start(None).await;
+    let mut stream = TcpStream::connect(server.address).await.unwrap();
+    let head = "POST /form HTTP/1.1\r\nhost: a\r\ncontent-type: application/x-www-form-urlencoded\r\n";
+    stream.write_all(format!("{head}content-length: 500000\r\n\r\n").as_bytes()).await.unwrap();
+    let mut status_line = [0; 12];
+    stream.read_exact(&mut status_line).await.unwrap();
+    assert_eq!(&status_line, b"HTTP/1.1 413");
+    for _ in 0..50 {
+        stream.write_all(&[b'a'; 10_000]).await.unwrap();
+    }
+    // The server closes the connection, and does not reset it.
+    stream.read_to_end(&mut Vec::new()).await.unwrap();
+}
+
 /// A request with a missing, invalid or conflicting host is rejected.
 #[tokio::test]
 async fn request_must_specify_exactly_one_host() {
