@@ -372,6 +372,22 @@ impl Cluster {
         comparison.await?.0.map_err(anyhow::Error::msg)
     }
 
+    /// Checks that no running node has responded with status 500 since it started.
+    ///
+    /// # Errors
+    /// When one has.
+    pub async fn assert_no_internal_errors(&mut self) -> Result<()> {
+        for index in self.running_nodes() {
+            let metrics = self.node(index)?.admin.get("/metrics").await?.expect_status(200)?.body;
+            let is_internal_error =
+                |line: &&str| line.starts_with("woad_http_requests_total") && line.contains("code=\"500\"");
+            if let Some(line) = metrics.lines().find(is_internal_error) {
+                bail!("node {} returned 500: {line}", index + 1);
+            }
+        }
+        Ok(())
+    }
+
     /// Finishes a passing test. Checks that the running nodes are ready and have the same state, and that no log
     /// contains a panic, a secret or a field with two types.
     ///
@@ -384,14 +400,7 @@ impl Cluster {
             }
         }
         self.assert_replicas_equal().await?;
-        for index in self.running_nodes() {
-            let metrics = self.node(index)?.admin.get("/metrics").await?.expect_status(200)?.body;
-            let is_internal_error =
-                |line: &&str| line.starts_with("woad_http_requests_total") && line.contains("code=\"500\"");
-            if let Some(line) = metrics.lines().find(is_internal_error) {
-                bail!("node {} returned 500: {line}", index + 1);
-            }
-        }
+        self.assert_no_internal_errors().await?;
         self.assert_logs_clean()?;
         self.finished = true;
         Ok(())

@@ -131,3 +131,24 @@ fn decode_message(message: &str) -> (String, String) {
     }
     (text, html)
 }
+
+#[cfg(test)]
+mod tests {
+    use tokio::io::AsyncReadExt as _;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn email_is_saved_only_after_its_final_dot() {
+        let dir = tempfile::tempdir().unwrap();
+        let server = MailServer::start(dir.path().join("mail")).unwrap();
+        for (ending, expected_files) in [("", 0), (".\r\nQUIT\r\n", 1)] {
+            let mut stream = TcpStream::connect(server.address).await.unwrap();
+            let commands = format!("RCPT TO:<ada@woad.test>\r\nDATA\r\nSubject: Hello\r\n\r\nHello\r\n{ending}");
+            stream.write_all(commands.as_bytes()).await.unwrap();
+            stream.shutdown().await.unwrap();
+            stream.read_to_end(&mut Vec::new()).await.unwrap();
+            assert_eq!(fs::read_dir(&server.dir).unwrap().count(), expected_files);
+        }
+    }
+}

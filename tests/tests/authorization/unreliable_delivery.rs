@@ -100,7 +100,7 @@ async fn webhook_that_rejected_everything_gets_all_events_in_order_once_repaired
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn emails_arrive_once_although_the_relay_hangs_drops_throttles_and_rejects() -> Result<()> {
     let receiver = Receiver::default();
-    let fixture = Fixture::with_config(1, &SmtpSink::config_section(receiver.serve_smtp().await?)).await?;
+    let mut fixture = Fixture::with_config(1, &SmtpSink::config_section(receiver.serve_smtp().await?)).await?;
     receiver.fail_always("slow@", Fault::Hang);
     receiver.fail_always("unknown@", Fault::Reject(550, "5.1.1 No such user"));
     receiver.fail_once("dropped@", Fault::Drop);
@@ -111,7 +111,12 @@ async fn emails_arrive_once_although_the_relay_hangs_drops_throttles_and_rejects
         fixture.woadctl(&format!("invitation create main {name}@{name}.woad.test"))?;
     }
     receiver.wait_until("the deliverable emails have arrived", |state| state.matching("EMAIL").len() >= 4).await?;
+    fixture.cluster.assert_no_internal_errors().await?;
+    // Stop the node first, so that a duplicate that was still being sent is counted.
+    let (status, _) = fixture.cluster.node_mut(0)?.terminate().await?;
+    ensure!(status.success(), "{status}");
     let counts = names.map(|name| receiver.state().matching(&format!("EMAIL {name}@")).len());
     ensure!(counts == [0, 0, 1, 1, 1, 1] && receiver.state().matching("unknown@").len() == 1, "{counts:?}");
+    fixture.cluster.node_mut(0)?.start(None)?;
     fixture.cluster.finish().await
 }
