@@ -240,5 +240,6 @@ mod tests {
         let next = format!("{PATH}?from=40");
         assert!(rejected.contains_text(&next));
         assert!(browser.get(&next).await.contains_text("a50.example, b50.example"));
+        assert!(browser.get(&format!("{PATH}?from=900")).await.contains_text("a50.example, b50.example"));
     }
 }

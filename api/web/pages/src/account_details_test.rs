@@ -65,8 +65,11 @@ async fn managed_groups_come_first_and_pages_stay_small() {
         "{}",
         page.text.len()
     );
-    let next = browser.get("/account/groups?from=50").await;
-    assert!(next.contains_text("51–61 of 61") && !next.contains_text("zeta"));
+    // A position beyond the list selects its last page.
+    for from in [50, 61, usize::MAX] {
+        let last = browser.get(&format!("/account/groups?from={from}")).await;
+        assert!(last.contains_text("51–61 of 61") && !last.contains_text("zeta"), "from {from}");
+    }
 }
 
 #[tokio::test]

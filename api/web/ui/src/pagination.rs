@@ -42,12 +42,6 @@ fn requested_page_size(call: &PageCall) -> usize {
     requested.filter(|rows| PAGE_SIZES.contains(rows)).unwrap_or(DEFAULT_PAGE_SIZE)
 }
 
-/// Returns the range of list positions that the page shows, starting at the `from` query parameter.
-#[must_use]
-pub fn row_range(call: &PageCall) -> Range<usize> {
-    PageSelector::from_request(call).range(call)
-}
-
 /// The page size of a list, and the query parameter that holds the position of a page's first row.
 #[derive(Clone, Copy, Debug)]
 pub struct PageSelector {
@@ -58,47 +52,36 @@ pub struct PageSelector {
 }
 
 impl PageSelector {
-    fn from_request(call: &PageCall) -> Self {
+    /// Creates the selector for a list that takes its page size from the `rows` query parameter.
+    #[must_use]
+    pub fn from_request(call: &PageCall) -> Self {
         Self { parameter: "from", size: requested_page_size(call) }
     }
 
-    /// Returns the range of list positions that the page shows.
+    /// Returns the positions that the page shows of a list with `total` rows. It selects the last page if the requested
+    /// position is beyond the list, as it is in an old link to a list that has become shorter.
     #[must_use]
-    pub fn range(self, call: &PageCall) -> Range<usize> {
-        let from: usize = call.query.get(self.parameter).and_then(|from| from.parse().ok()).unwrap_or(0);
-        from..from.saturating_add(call.fit_rows(self.size))
+    pub fn range(self, call: &PageCall, total: usize) -> Range<usize> {
+        let size = call.fit_rows(self.size);
+        let requested = call.query.get(self.parameter).and_then(|from| from.parse().ok()).unwrap_or(0);
+        let from = if requested < total { requested } else { total.saturating_sub(1) / size * size };
+        from..from.saturating_add(size)
     }
 
-    /// Like [`range`](Self::range), but selects the last page if the position is beyond a list with `total` rows, as it
-    /// is in an old link to a list that has become shorter.
-    #[must_use]
-    pub fn range_within(self, call: &PageCall, total: usize) -> Range<usize> {
-        let range = self.range(call);
-        if range.start < total {
-            return range;
-        }
-        let size = call.fit_rows(self.size);
-        let from = total.saturating_sub(1) / size * size;
-        from..from + size
+    /// Loads the page from a list whose length is only known after a query. `total` reads the length from a result.
+    pub fn load<T>(self, call: &PageCall, query: impl Fn(Range<usize>) -> T, total: impl Fn(&T) -> usize) -> T {
+        let requested = self.range(call, usize::MAX);
+        let result = query(requested.clone());
+        let available = self.range(call, total(&result));
+        if available == requested { result } else { query(available) }
     }
 }
 
 impl Pagination {
-    /// Creates the pagination for the page that [`row_range`] selects from a list with `total` rows.
+    /// Creates the pagination for the page that `selector` selects from a list with `total` rows.
     #[must_use]
-    pub fn new(lang: Lang, call: &PageCall, total: usize) -> Self {
-        Self::for_selector(lang, call, PageSelector::from_request(call), total)
-    }
-
-    /// Like [`new`](Self::new), for a list with a fixed page size.
-    #[must_use]
-    pub fn for_selector(lang: Lang, call: &PageCall, selector: PageSelector, total: usize) -> Self {
-        Self::for_range(lang, call, selector, &selector.range(call), total)
-    }
-
-    /// Like [`for_selector`](Self::for_selector), for the page that shows the rows in `range`.
-    #[must_use]
-    pub fn for_range(lang: Lang, call: &PageCall, selector: PageSelector, range: &Range<usize>, total: usize) -> Self {
+    pub fn new(lang: Lang, call: &PageCall, selector: PageSelector, total: usize) -> Self {
+        let range = selector.range(call, total);
         let url_at = |from: usize| urls::with_parameters(call, &[(selector.parameter, &from.to_string())]);
         let mut args = FluentArgs::new();
         args.set("first", lang.format_number(range.start.saturating_add(1).min(total)));

@@ -17,7 +17,7 @@ use woad_ui::html::escape_text;
 use woad_ui::i18n::Lang;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
-use woad_ui::pagination::{self, Pagination};
+use woad_ui::pagination::{PageSelector, Pagination};
 use woad_ui::{csv, page};
 
 use super::tabs::{AccessTab, TabLink, tabs};
@@ -125,17 +125,18 @@ pub(super) async fn show<T>(
     let call = &request.page.call;
     let search = request.query_param("search");
     let is_csv = request.query_param("as") == "csv";
-    let range = if is_csv { 0..usize::MAX } else { pagination::row_range(call) };
+    let selector = PageSelector::from_request(call);
+    let visible_range = |total| if is_csv { 0..total } else { selector.range(call, total) };
     let read = request.read(|view| {
         let reader = request.authorize_read(view, Permission::ReadRealm)?;
         let can_edit = request.has_permission(view, Permission::Administer)?;
         let all_entries = entries(view, reader)?;
         let is_long = all_entries.len() >= SEARCH_THRESHOLD;
         let mut total = all_entries.len();
-        let page_range = range.clone();
         let mut rows: Vec<ListRow> = Vec::new();
         if search.is_empty() {
-            for entry in all_entries.into_iter().take(page_range.end).skip(page_range.start) {
+            let range = visible_range(total);
+            for entry in all_entries.into_iter().take(range.end).skip(range.start) {
                 rows.push(build_row(reader, entry, can_edit)?);
             }
         } else {
@@ -144,7 +145,8 @@ pub(super) async fn show<T>(
                 rows.extend(Some(build_row(reader, entry, can_edit)?).filter(|row| row.contains(&needle)));
             }
             total = rows.len();
-            rows = rows.into_iter().take(page_range.end).skip(page_range.start).collect();
+            let range = visible_range(total);
+            rows = rows.into_iter().take(range.end).skip(range.start).collect();
         }
         Ok((request.layout(view, MenuSection::Access)?, can_edit, is_long, total, rows))
     });
@@ -158,7 +160,7 @@ pub(super) async fn show<T>(
     let mut count = FluentArgs::new();
     count.set("count", total);
     count.set("number", lang.format_number(total));
-    let paging = Pagination::new(lang, call, total);
+    let paging = Pagination::new(lang, call, selector, total);
     let template = AccessListPage {
         layout,
         title: lang.text(config.title),

@@ -96,12 +96,13 @@ fn load_roles(
     application: &str,
     lists: &RealmLists,
 ) -> AuthorizationResult<(Vec<RoleRow>, usize)> {
-    let range = PAGE.range(&request.page.call);
+    let call = &request.page.call;
     let (roles, total) = if application.is_empty() {
-        let (names, total) = lists.list_roles(range);
+        let (names, total) = PAGE.load(call, |range| lists.list_roles(range), |(_, total)| *total);
         (role::list_named(view, request.realm(), &names, &request.caller)?, total)
     } else {
         let all = role::list(view, request.realm(), Some(application), &request.caller)?;
+        let range = PAGE.range(call, all.len());
         (all.iter().take(range.end).skip(range.start).cloned().collect(), all.len())
     };
     let mut rows = Vec::new();
@@ -190,7 +191,7 @@ impl RoleList {
             assign_action: urls::build(&list_href(client), &[(PAGE.parameter, request.query_param(PAGE.parameter))]),
             signed_in_user_id: request.user_id().to_string(),
             roles,
-            paging: Pagination::for_selector(lang, &request.page.call, PAGE, total),
+            paging: Pagination::new(lang, &request.page.call, PAGE, total),
             proposals,
             proposal_count,
             warning,

@@ -263,6 +263,7 @@ async fn render_once(
         )
     };
     let paging = Pagination::from_cursor(call, batch.next.as_deref());
+    let manager_range = MANAGER_PAGE.range(call, managers.len());
     let template = GroupPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         layout: PageLayout { failed, ..layout },
@@ -294,12 +295,8 @@ async fn render_once(
             ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-requests-ends"), "off").into_date()
         }
         .with_submitted(request.form()),
-        manager_paging: Pagination::for_selector(lang, call, MANAGER_PAGE, managers.len()),
-        managers: managers
-            .into_iter()
-            .take(MANAGER_PAGE.range(call).end)
-            .skip(MANAGER_PAGE.range(call).start)
-            .collect(),
+        manager_paging: Pagination::new(lang, call, MANAGER_PAGE, managers.len()),
+        managers: managers.into_iter().take(manager_range.end).skip(manager_range.start).collect(),
         all_subgroups_link: (subgroup_count > subgroups.len())
             .then(|| (level_href(context.id), lang.format_count("group-page-all-below", subgroup_count))),
         subgroups,

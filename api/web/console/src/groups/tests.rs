@@ -144,6 +144,8 @@ async fn no_page_lists_all_groups_and_each_is_found_in_one_step() {
     );
     let last = get_page(&format!("{level}&from=500")).await;
     assert!(last.contains_text("a group called 0599"), "{}", last.text);
+    let beyond_end = get_page(&format!("{level}&from=600")).await;
+    assert!(beyond_end.contains_text("a group called 0599") && beyond_end.contains_text("501–600 of 600"));
     assert!(get_page(&format!("/groups/{}", id(1))).await.contains_text("All 600 subgroups"));
     assert!(get_page("/groups?search=0599").await.contains_text("big/a group called 0599"));
     get_page("/groups?search=group").await;

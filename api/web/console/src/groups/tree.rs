@@ -17,7 +17,7 @@ use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::i18n::Lang;
 use woad_ui::layout::PageLayout;
-use woad_ui::pagination::{self, Pagination};
+use woad_ui::pagination::{PageSelector, Pagination};
 use woad_ui::{csv, page, urls};
 
 use super::visibility::GroupScope;
@@ -125,8 +125,9 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     let lang = request.lang();
     let call = &request.page.call;
+    let selector = PageSelector::from_request(call);
     let results = request.read_listings(tree_query.permission(), |reader, lists| {
-        let results = tree_query.find(lists, pagination::row_range(call));
+        let results = selector.load(call, |range| tree_query.find(lists, range), |results| results.total);
         let mut rows = Vec::with_capacity(results.ids.len());
         for id in results.ids {
             rows.extend(build_row(lang, reader, lists, id, tree_query.is_flat())?);
@@ -151,7 +152,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         None if total != 0 && !tree_query.is_flat() => "tree-top-count",
         _ => "tree-count",
     };
-    let paging = Pagination::new(lang, call, total).with_sizes(call, rows.len());
+    let paging = Pagination::new(lang, call, selector, total).with_sizes(call, rows.len());
     let template = GroupTreePage {
         layout,
         title: match title {

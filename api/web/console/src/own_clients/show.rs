@@ -146,7 +146,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         let accesses = list_used(reader, request.user_id())?;
         let scope_descriptions = CustomScopeDescriptions::load(view, &realm.key)?;
         let mut used = Vec::new();
-        let range = PAGE.range_within(&request.page.call, accesses.clients.len());
+        let range = PAGE.range(&request.page.call, accesses.clients.len());
         for entry in accesses.clients.iter().take(range.end).skip(range.start) {
             let to_row = |access| AuthorizedClientRow::from_access(view, lang, &scope_descriptions, &realm.row, access);
             used.push(UsedClientRow {
@@ -157,15 +157,15 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         }
         let authorized_count = accesses.clients.iter().filter(|entry| entry.access.is_some()).count();
         let owned = list_own_clients(&request, reader)?;
-        let owned_range = OWNED_PAGE.range_within(&request.page.call, owned.len());
+        let owned_range = OWNED_PAGE.range(&request.page.call, owned.len());
         let layout = request.layout(view, MenuSection::OwnApplications)?;
         Ok(OwnClientListPage {
             csrf: csrf_token(&layout),
             heading: lang.with("own-applications-count", "count", authorized_count),
             used,
-            paging: Pagination::for_range(lang, &request.page.call, PAGE, &range, accesses.clients.len()),
+            paging: Pagination::new(lang, &request.page.call, PAGE, accesses.clients.len()),
             has_more: accesses.has_more,
-            owned_paging: Pagination::for_range(lang, &request.page.call, OWNED_PAGE, &owned_range, owned.len()),
+            owned_paging: Pagination::new(lang, &request.page.call, OWNED_PAGE, owned.len()),
             owned: owned.into_iter().take(owned_range.end).skip(owned_range.start).collect(),
             register_url: (realm.row.client_registration_policy()? != ClientRegistrationPolicy::Disabled)
                 .then_some(create::PATH),

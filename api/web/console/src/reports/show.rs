@@ -14,7 +14,7 @@ use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
-use woad_ui::pagination::{self, Pagination};
+use woad_ui::pagination::{self, PageSelector, Pagination};
 use woad_ui::{page, urls};
 
 use super::catalogue::{self, ReportEntry};
@@ -58,10 +58,11 @@ struct ReportResult {
 /// Builds the links to other pages. `after` selects a batch of rows, which may exceed a page, and `from` a page in it.
 fn build_paging(lang: Lang, call: &PageCall, table: &ReportTable) -> Pagination {
     let after = call.query.get("after").unwrap_or_default();
+    let selector = PageSelector::from_request(call);
     if after.is_empty() && table.next.is_none() {
-        return Pagination::new(lang, call, table.rows.len());
+        return Pagination::new(lang, call, selector, table.rows.len());
     }
-    let range = pagination::row_range(call);
+    let range = selector.range(call, table.rows.len());
     let url_at = |from: usize| urls::with_parameters(call, &[("after", after), ("from", &from.to_string())]);
     let mut paging = Pagination::from_cursor(call, table.next.as_deref());
     if range.start > 0 {
@@ -105,7 +106,7 @@ fn build_result(
         ordered.reverse();
     }
     let can_fix = request.has_permission(view, Permission::Administer)?;
-    let range = pagination::row_range(call);
+    let range = PageSelector::from_request(call).range(call, ordered.len());
     for row in ordered.into_iter().take(range.end).skip(range.start) {
         if name == "weak" {
             result.weaknesses.push(Weakness::from_row(lang, table, row, can_fix));

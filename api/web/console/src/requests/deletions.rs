@@ -56,7 +56,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Deletio
     let (lang, call) = (request.lang(), &request.page.call);
     let pending = deletion_request::list_pending(view, request.realm(), &request.caller)?;
     let mut rows = Vec::new();
-    let range = PAGE.range_within(call, pending.requests.len());
+    let range = PAGE.range(call, pending.requests.len());
     for (user, deletion) in pending.requests.iter().take(range.end).skip(range.start) {
         rows.push(DeletionRow {
             id: user.key.1,
@@ -72,7 +72,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Deletio
         layout,
         tabs: build_tabs(request, view, Some(RequestsTab::Deletions))?,
         rows,
-        paging: Pagination::for_range(lang, call, PAGE, &range, pending.requests.len()),
+        paging: Pagination::new(lang, call, PAGE, pending.requests.len()),
         has_more: pending.has_more,
     })
 }

@@ -40,7 +40,7 @@ pub(super) async fn search(request: &AuthenticatedRequest, text: &str) -> Result
     let (lang, call) = (request.lang(), &request.page.call);
     let sought = request.query_param("search").trim_matches('/');
     let directory = request.read_listings(Permission::ReadGroups, |reader, lists| {
-        let found = lists.search_groups(text.trim_matches('/'), PAGE.range(call));
+        let found = PAGE.load(call, |range| lists.search_groups(text.trim_matches('/'), range), |found| found.total);
         let mut rows = Vec::new();
         for id in found.ids {
             let (Some(group), Some(full_name)) = (reader.group(GroupId(id))?, lists.group_name(&id)) else { continue };
@@ -56,7 +56,7 @@ pub(super) async fn search(request: &AuthenticatedRequest, text: &str) -> Result
             search: text.to_owned(),
             count: lang.with("groups-found", "count", found.total),
             rows,
-            paging: Pagination::for_selector(lang, call, PAGE, found.total),
+            paging: Pagination::new(lang, call, PAGE, found.total),
         })
     });
     directory.await

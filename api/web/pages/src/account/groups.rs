@@ -15,7 +15,7 @@ use woad_identity::lifecycle::group_request::GroupRequestState;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::menu::MenuSection;
-use woad_ui::pagination::{Pagination, row_range};
+use woad_ui::pagination::{PageSelector, Pagination};
 
 use super::group_directory::{self, GroupDirectory};
 use super::join_group::{build_prompt, notes_input, request_membership, requested_name, withdraw};
@@ -142,7 +142,8 @@ fn build_page(
         is_pending: resolved.state == GroupRequestState::Pending,
     };
     let groups = list_group_rows(request, view)?;
-    let range = row_range(call);
+    let selector = PageSelector::from_request(call);
+    let range = selector.range(call, groups.len());
     let (layout, csrf) = page_layout::load(request, view, MenuSection::OwnGroups)?;
     let mut requests = list_own(view, request.realm(), request.user_id(), &request.caller)?;
     requests.sort_by_key(|resolved| resolved.state != GroupRequestState::Pending);
@@ -153,7 +154,7 @@ fn build_page(
         directory,
         notes: notes_input(request),
         errors: FormErrors::empty(),
-        paging: Pagination::new(lang, call, groups.len()),
+        paging: Pagination::new(lang, call, selector, groups.len()),
         groups: groups.into_iter().skip(range.start).take(range.len()).collect(),
         requests: requests.into_iter().take(MAX_LISTED_REQUESTS).map(request_row).collect(),
     })

@@ -85,7 +85,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<TokensP
     tokens.sort_by_cached_key(|ActiveRefreshToken { client, family, .. }| {
         (display_name(client).to_lowercase(), client.key.1.clone(), Reverse(family.row.created_ms))
     });
-    let range = PAGE.range_within(call, tokens.len());
+    let range = PAGE.range(call, tokens.len());
     let shown: Vec<_> = tokens.iter().take(range.end).skip(range.start).collect();
     let mut clients = Vec::new();
     for group in shown.chunk_by(|left, right| left.client.key == right.client.key) {
@@ -93,7 +93,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<TokensP
         clients.extend(group.first().map(|token| (display_name(&token.client).to_owned(), rows)));
     }
     let (layout, csrf) = page_layout::load(request, view, MenuSection::Tokens)?;
-    Ok(TokensPage { layout, csrf, clients, paging: Pagination::for_range(lang, call, PAGE, &range, tokens.len()) })
+    Ok(TokensPage { layout, csrf, clients, paging: Pagination::new(lang, call, PAGE, tokens.len()) })
 }
 
 /// Handles `GET /account/tokens`.

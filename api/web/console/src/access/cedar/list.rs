@@ -12,7 +12,7 @@ use woad_ui::form_errors::FormErrors;
 use woad_ui::input::FormInput;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
-use woad_ui::pagination::{self, Pagination};
+use woad_ui::pagination::{PageSelector, Pagination};
 use woad_ui::picker::PickerKind;
 use woad_ui::{client_summary, page};
 
@@ -72,7 +72,8 @@ async fn render_once(request: &AuthenticatedRequest, errors: FormErrors) -> Resu
     let sets = panel::query(request, |view| policy::list_applications(view, request.realm(), &request.caller))
         .await?
         .unwrap_or_default();
-    let range = pagination::row_range(call);
+    let selector = PageSelector::from_request(call);
+    let range = selector.range(call, sets.len());
     let read = request.read(|view| {
         let mut rows = Vec::new();
         for (id, version) in sets.iter().take(range.end).skip(range.start) {
@@ -93,7 +94,7 @@ async fn render_once(request: &AuthenticatedRequest, errors: FormErrors) -> Resu
         tabs: tabs(lang, AccessTab::CedarPolicies),
         rows,
         suggestions,
-        paging: Pagination::new(lang, call, sets.len()),
+        paging: Pagination::new(lang, call, selector, sets.len()),
         inputs,
         errors,
     };

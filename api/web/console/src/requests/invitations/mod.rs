@@ -14,16 +14,13 @@ mod result_row;
 mod tests;
 
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::pagination::Pagination;
+use woad_ui::pagination::{PageSelector, Pagination};
 
-/// The number of invitations or links on a page.
-const PAGE_SIZE: usize = 20;
+const PAGE: PageSelector = PageSelector { parameter: "after", size: 20 };
 
 /// Returns the requested page of a list, and the links to the other pages.
 fn paginate<T>(request: &AuthenticatedRequest, items: Vec<T>) -> (Vec<T>, Pagination) {
-    let page_size = request.page.call.fit_rows(PAGE_SIZE);
-    let start = request.query_param("after").parse().ok().filter(|start| *start < items.len()).unwrap_or(0);
-    let next = (start + page_size < items.len()).then(|| (start + page_size).to_string());
-    let paging = Pagination::from_cursor(&request.page.call, next.as_deref());
-    (items.into_iter().skip(start).take(page_size).collect(), paging)
+    let range = PAGE.range(&request.page.call, items.len());
+    let paging = Pagination::new(request.lang(), &request.page.call, PAGE, items.len());
+    (items.into_iter().skip(range.start).take(range.len()).collect(), paging)
 }

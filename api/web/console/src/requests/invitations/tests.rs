@@ -58,6 +58,9 @@ async fn longest_list_fits_on_a_page_and_an_invalid_form_invites_no_one() {
     let page = browser.open_and_submit(&format!("{INVITATIONS}?group=team"), &[("lines-emails", &list(100))]).await;
     assert!(page.status == 200 && page.text.len() < 100 * 1024, "{}", page.text);
     assert_eq!(list_invited(&fixture).iter().filter(|entry| entry.ends_with("|1")).count(), 100);
+    let third = browser.get(&format!("{INVITATIONS}?after=40")).await;
+    assert!(third.contains_text("41–60 of 100") && third.text.contains("?after=20\""), "{}", third.text);
+    assert!(browser.get(&format!("{INVITATIONS}?after=900")).await.contains_text("81–100 of 100"));
 }
 
 #[tokio::test]
