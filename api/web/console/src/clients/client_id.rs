@@ -69,7 +69,7 @@ pub(super) fn read_seed(request: &AuthenticatedRequest) -> Result<String, PageEr
 }
 
 /// Reduces a name to lower-case ASCII words joined by hyphens. The result may be empty.
-fn to_slug(name: &str) -> String {
+pub(crate) fn to_slug(name: &str) -> String {
     const LETTERS: [(char, &str); 6] = [('ß', "ss"), ('æ', "ae"), ('œ', "oe"), ('ø', "o"), ('ł', "l"), ('đ', "d")];
     let text = name.nfkd().filter(|c| !is_combining_mark(*c)).collect::<String>().to_lowercase();
     let text = LETTERS.iter().fold(text, |text, (letter, ascii)| text.replace(*letter, ascii));

@@ -3,7 +3,7 @@
 mod access;
 mod claim_scopes;
 mod claims;
-mod client_id;
+pub(crate) mod client_id;
 mod create;
 mod create_saml;
 mod credentials;

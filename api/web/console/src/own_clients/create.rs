@@ -7,13 +7,13 @@ use raft_store_core::{AbortError, Tx, TxDecision};
 use serde_json::Value;
 use woad_http::page::PageCall;
 use woad_http::{RegistrationOutcome, Services};
+use woad_identity::ClientId;
 use woad_identity::clients::client::ClientSecret;
 use woad_identity::clients::client::registration::{
-    self, ClientMetadata, NewCredentials, RegisteredClient, RegistrationError,
+    self, ClientMetadata, FormClientId, NewCredentials, RegisteredClient, RegistrationError,
 };
 use woad_identity::opaque_token::{OpaqueToken, TokenHash};
 use woad_identity::realms::realm;
-use woad_identity::{ClientId, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
@@ -23,12 +23,15 @@ use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::page;
 
-use super::{csrf_token, find_own_client, href, no_write, to_page_error};
+use super::{csrf_token, href, no_write, to_page_error};
 use crate::client_form::{ClientCredentialsPage, ClientFormInputs, FORM, NAME, parse_client_fields, to_form_errors};
+use crate::clients::client_id::to_slug;
 
 pub(super) const PATH: &str = "/account/applications/new";
-/// The form field that makes a form create only one client, however often it is submitted.
+/// The form field that prevents a repeated submission from creating a duplicate of the user's client.
 const IDEMPOTENCY_KEY: &str = "once";
+/// The beginning of the client ID if the name has no Latin letters or digits.
+const DEFAULT_ID_PREFIX: &str = "app";
 
 #[derive(Template)]
 #[template(path = "own_client_create.html")]
@@ -43,9 +46,11 @@ struct RegisterClientPage {
 
 /// The outcome of a submitted registration form.
 enum RegisterOutcome {
-    Created(Box<RegisteredClient>),
+    Created(ClientId, Box<RegisteredClient>),
     /// The same form was submitted before.
-    AlreadyCreated,
+    AlreadyCreated(ClientId),
+    /// The same form was submitted before, and its client was deleted or has other owners now.
+    NoLongerOwned,
     Rejected(RegistrationError),
 }
 
@@ -77,7 +82,6 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let Some(idempotency_key) = idempotency_key.filter(|_| !request.is_redisplay()) else {
         return render(&request, FormErrors::empty()).await;
     };
-    let id = derive_client_id(&idempotency_key, request.user_id());
     let fields = parse_client_fields(request.form());
     if fields.get("client_name").is_none_or(|name| name == "") {
         return render(&request, FormErrors::single(NAME, request.lang().text("client-form-wrong-name"))).await;
@@ -86,18 +90,22 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let metadata: ClientMetadata = serde_json::from_value(Value::Object(fields)).unwrap_or_default();
     let secret = ClientSecret::from_random(&request.page.random()?);
     let fresh = NewCredentials { secret, token: OpaqueToken::from_random(&request.page.random()?) };
-    let outcome = request.transact(|tx| register(&request, tx, &id, &metadata, &fresh)).await?;
+    let outcome = request.transact(|tx| register(&request, tx, &idempotency_key, &metadata, &fresh)).await?;
     let lang = request.lang();
     let metrics = &request.page.services.metrics;
     match outcome {
-        RegisterOutcome::Created(registered) => {
+        RegisterOutcome::Created(id, registered) => {
             metrics.record_registration(RegistrationOutcome::Registered);
             render_credentials(&request, &id, &registered, fresh.secret).await
         }
-        RegisterOutcome::AlreadyCreated => {
+        RegisterOutcome::AlreadyCreated(id) => {
             request
                 .redirect_with_outcome(&href(&id), FlashMessage::success(lang.text("own-applications-created-before")))
                 .await
+        }
+        RegisterOutcome::NoLongerOwned => {
+            let outcome = FlashMessage::failure(lang.text("own-applications-form-used"));
+            request.redirect_with_outcome(super::PATH, outcome).await
         }
         RegisterOutcome::Rejected(error) => {
             metrics.record_registration(RegistrationOutcome::Rejected);
@@ -112,32 +120,27 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     }
 }
 
-/// Derives the ID of the client that a form creates. The user cannot choose it, and no other user's form yields the
-/// same ID.
-fn derive_client_id(idempotency_key: &TokenHash, user: UserId) -> ClientId {
-    let mut id = user.0;
-    for (byte, random) in id.iter_mut().zip(idempotency_key.as_bytes()) {
-        *byte ^= random;
-    }
-    ClientId::from_random(id)
-}
-
 fn register(
     request: &AuthenticatedRequest,
     tx: &mut Tx<'_>,
-    id: &ClientId,
+    idempotency_key: &TokenHash,
     metadata: &ClientMetadata,
     fresh: &NewCredentials,
 ) -> Result<TxDecision<RegisterOutcome>, AbortError> {
-    if find_own_client(request, tx, id)?.is_ok() {
-        return no_write(RegisterOutcome::AlreadyCreated);
-    }
     let Some(realm) = realm::get(tx, request.realm())? else {
         return no_write(RegisterOutcome::Rejected(RegistrationError::Closed));
     };
-    let registered = registration::register(tx, &realm, id, metadata, fresh, &request.caller)?;
+    let slug = to_slug(request.form().get(NAME).unwrap_or_default());
+    let prefix = if slug.is_empty() { DEFAULT_ID_PREFIX } else { slug.as_str() };
+    let id = match registration::derive_form_client_id(tx, request.realm(), request.user_id(), idempotency_key, prefix)?
+    {
+        FormClientId::Unused(id) => id,
+        FormClientId::Owned(id) => return no_write(RegisterOutcome::AlreadyCreated(id)),
+        FormClientId::NoLongerOwned => return no_write(RegisterOutcome::NoLongerOwned),
+    };
+    let registered = registration::register(tx, &realm, &id, metadata, fresh, &request.caller)?;
     Ok(registered.map(|registered| match registered {
-        Ok(registered) => RegisterOutcome::Created(Box::new(registered)),
+        Ok(registered) => RegisterOutcome::Created(id, Box::new(registered)),
         Err(error) => RegisterOutcome::Rejected(error),
     }))
 }

@@ -49,6 +49,40 @@ async fn form_creates_one_client_and_shows_its_secret_once() {
 }
 
 #[tokio::test]
+async fn client_id_is_the_name_with_a_random_suffix() {
+    let fixture = ConsoleFixture::new();
+    let mira = fixture.browser("mira");
+    let uuid_prefix = "12345678-1234-4234-8234";
+    for name in ["Sky viewer", "Sky viewer", uuid_prefix, "天文台"] {
+        assert_eq!(mira.open_and_submit(NEW, &[("name", name), SKY[1], SKY[2]]).await.status, 200);
+    }
+    let ids = owned_clients(&fixture, MIRA);
+    let count_readable = |slug: &str| {
+        let suffixes = ids.iter().filter_map(|id| id.as_str().strip_prefix(slug)?.strip_prefix('-'));
+        suffixes.filter(|suffix| suffix.len() == 10 && suffix.chars().all(|c| c.is_ascii_hexdigit())).count()
+    };
+    assert_eq!(["sky-viewer", uuid_prefix, "app"].map(count_readable), [2, 1, 1], "{ids:?}");
+}
+
+#[tokio::test]
+async fn resubmitted_form_creates_nothing_after_its_name_is_changed_or_its_client_is_deleted() {
+    let fixture = ConsoleFixture::new();
+    let mira = fixture.browser("mira");
+    let form = mira.get(NEW).await;
+    mira.submit_form_to(NEW, &form, NEW, &SKY).await;
+    let href = super::href(&owned_clients(&fixture, MIRA)[0]);
+    let renamed = mira.submit_form_to(NEW, &form, NEW, &[("name", "Stars"), SKY[1], SKY[2]]).await;
+    assert!(renamed.location().contains(&href) && owned_clients(&fixture, MIRA).len() == 1);
+
+    let delete = format!("{href}/delete");
+    let prompt = mira.submit_form_to(&href, &mira.get(&href).await, &delete, &[]).await;
+    mira.submit_form_to(&delete, &prompt, &delete, &[]).await;
+    let again = mira.submit_form_to(NEW, &form, NEW, &SKY).await;
+    assert!(mira.get(again.location()).await.contains_text("which was deleted or has other owners now"));
+    assert!(owned_clients(&fixture, MIRA).is_empty());
+}
+
+#[tokio::test]
 async fn invalid_redirect_uri_is_reported_at_its_field() {
     let fixture = ConsoleFixture::new();
     let mira = fixture.browser("mira");

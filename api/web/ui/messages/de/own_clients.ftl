@@ -33,6 +33,7 @@ own-applications-create = Anwendung anlegen
 own-applications-create-after = Die nächste Seite zeigt Client-ID und Secret.
 own-applications-created = { $name } ist bereit
 own-applications-created-before = Diese Anwendung wurde schon angelegt, und ihr Geheimnis wurde dabei gezeigt. Wenn Sie es nicht mehr haben, machen Sie ein neues.
+own-applications-form-used = Mit diesem Formular wurde schon eine Anwendung angelegt, die inzwischen gelöscht wurde oder anderen gehört. Sie können eine neue hinzufügen.
 own-applications-left-out = Nur die Verwaltung kann ihr erlauben, danach zu fragen: { $scopes }
 own-applications-full = Sie kümmern sich um 100 Anwendungen, und mehr kann niemand haben. Löschen Sie eine, die nicht mehr genutzt wird.
 own-applications-closed = Hier können keine Anwendungen registriert werden. Bitten Sie die Verwaltung um eine.

@@ -33,6 +33,7 @@ own-applications-create = Create application
 own-applications-create-after = The next page shows its client ID and secret.
 own-applications-created = { $name } is ready
 own-applications-created-before = This application has already been created, and its secret was shown then. If you have lost it, generate a new one.
+own-applications-form-used = This form has already created an application, which was deleted or has other owners now. You can add a new one.
 own-applications-left-out = Only an administrator can allow it to ask for this: { $scopes }
 own-applications-full = You own 100 applications, which is the maximum. Delete one that is no longer used.
 own-applications-closed = Applications can't be registered here. Ask an administrator for one.

@@ -33,6 +33,7 @@ own-applications-create = Créer l’application
 own-applications-create-after = La page suivante affiche son ID client et son secret.
 own-applications-created = { $name } : tout est prêt
 own-applications-created-before = Cette application a déjà été créée, et son secret a été affiché à ce moment-là. Si vous ne l’avez plus, créez-en un nouveau.
+own-applications-form-used = Ce formulaire a déjà créé une application, qui a été supprimée ou a changé de propriétaire. Vous pouvez en ajouter une nouvelle.
 own-applications-left-out = Seul un administrateur peut lui permettre de demander ceci : { $scopes }
 own-applications-full = Vous gérez 100 applications, et c’est le maximum. Supprimez-en une qui ne sert plus.
 own-applications-closed = Il n’est pas possible de déclarer des applications ici. Adressez-vous à un administrateur.

@@ -33,6 +33,7 @@ own-applications-create = Crea l’applicazione
 own-applications-create-after = La pagina successiva mostra l’ID client e il segreto.
 own-applications-created = { $name }: tutto pronto
 own-applications-created-before = Questa applicazione è già stata creata e il suo segreto è stato mostrato allora. Se non lo ha più, ne crei uno nuovo.
+own-applications-form-used = Questo modulo ha già creato un’applicazione, che è stata eliminata o ha cambiato proprietario. Può aggiungerne una nuova.
 own-applications-left-out = Solo un amministratore può permetterle di chiedere questo: { $scopes }
 own-applications-full = Gestisce 100 applicazioni, il massimo possibile. Ne elimini una che non si usa più.
 own-applications-closed = Qui non è possibile registrare applicazioni. Si rivolga a un amministratore.
