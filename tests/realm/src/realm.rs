@@ -7,9 +7,11 @@ use std::time::Duration;
 use raft_store_core::memory::MemoryStore;
 use raft_store_core::{AbortError, Read, Revision, Store, TableDescriptor, Timestamp, Tx, TxDecision, View};
 use woad_identity::access::{self, Permission, ReadAccess};
+use woad_identity::authentication::factor::{AuthenticatorApp, SecondFactors, UserFactors};
 use woad_identity::authentication::password::{HashParams, PasswordHash, hash};
 use woad_identity::authentication::session::{Amr, SessionParams};
 use woad_identity::authentication::signin::{self, NewSession, PasswordProof};
+use woad_identity::authentication::trusted_device::{TrustedDevice, TrustedDeviceList, TrustedDevices};
 use woad_identity::clients::client::registration::{ClientRegistration, Registrations};
 use woad_identity::clients::client::{self, Client, ClientPatch, Clients, NewClient};
 use woad_identity::ids::VoName;
@@ -183,6 +185,26 @@ impl TestRealm {
     /// Suspends or resumes a user of `vo`.
     pub fn set_user_active(&self, id: UserId, active: bool) {
         self.run_operation(|tx| user::set_status(tx, &vo(), id, active, &Caller::system()));
+    }
+
+    /// Gives a user of `vo` an authenticator app and this number of recovery codes. None of them can be presented.
+    pub fn insert_factor(&self, id: UserId, recovery_code_count: usize) {
+        self.commit(|tx| {
+            let recovery_codes = vec![vec![1; 32]; recovery_code_count];
+            let factors = UserFactors { app: Some(AuthenticatorApp::default()), recovery_codes, passkeys: Vec::new() };
+            tx.put::<SecondFactors>((vo(), id), factors).unwrap().unwrap();
+        });
+    }
+
+    /// Gives a user of `vo` a device at this address that is trusted for a minute, and returns the device's ID.
+    #[must_use]
+    pub fn insert_trusted_device(&self, id: UserId, ip: &str) -> String {
+        let device = TrustedDevice { token_hash: vec![1; 32], ip: ip.to_owned(), ..TrustedDevice::default() };
+        self.commit(|tx| {
+            let devices = vec![TrustedDevice { expires_ms: tx.now().0 + 60_000, ..device.clone() }];
+            tx.put::<TrustedDevices>((vo(), id), TrustedDeviceList { devices }).unwrap().unwrap();
+        });
+        device.id()
     }
 
     /// Creates the user [`ANNA`], whose user name is `anna`.

@@ -272,6 +272,9 @@ async fn new_recovery_codes_replace_the_old_ones_and_a_reset_removes_everything(
         .submit_form_to("/account/security", &browser.get("/account/security").await, "/account/recovery-codes", &[])
         .await;
     let new = AuthenticatorApp::recovery_codes(&browser.submit_form("", &confirmation, &[]).await.text);
+    // Reloading the page repeats the submission, which must not replace the codes that the user has just saved.
+    let reloaded = browser.submit_form("", &confirmation, &[]).await;
+    assert!(browser.get(reloaded.location()).await.contains_text("No new codes were generated"));
     let later_browser = browser_after_password(&fixture, VERIFY_PATH).await;
     assert!(
         later_browser

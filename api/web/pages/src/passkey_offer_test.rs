@@ -79,12 +79,23 @@ async fn sign_in_page_accepts_a_passkey_and_showing_it_writes_nothing() {
 }
 
 #[tokio::test]
+async fn reloading_the_first_recovery_codes_leads_to_the_security_page() {
+    let fixture = Fixture::new();
+    let browser = fixture.browser();
+    accept_offer(&fixture, &browser).await;
+    let reloaded = browser.post(OFFER_PATH, &[("client_data", "")]).await;
+    assert!(browser.get(reloaded.location()).await.contains_text("If you have not saved your recovery codes"));
+    assert_eq!(fixture.browser().post(OFFER_PATH, &[("client_data", "")]).await.location(), "/login?done=over");
+}
+
+#[tokio::test]
 async fn recovery_codes_are_downloaded_without_a_script() {
     let fixture = Fixture::new();
     let browser = fixture.browser();
     let (_, page) = accept_offer(&fixture, &browser).await;
     let file = browser.submit_form("", &page, &[]).await;
     assert_eq!(file.text.lines().skip(3).collect::<Vec<_>>(), AuthenticatorApp::recovery_codes(&page.text));
+    assert!(file.text.starts_with("Recovery codes of carol, downloaded on "), "{}", file.text);
     assert_eq!(file.headers["content-disposition"], "attachment; filename=\"recovery-codes.txt\"");
     assert_eq!(file.headers["cache-control"], "no-store");
     assert_eq!(browser.submit_form("", &page, &[("codes", "<b>")]).await.status, 403);

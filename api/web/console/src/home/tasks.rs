@@ -11,6 +11,9 @@ use woad_identity::lifecycle::aup;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::{support, time_format};
 
+/// A user with a second factor is warned if they have fewer recovery codes than this.
+const MIN_RECOVERY_CODES: usize = 3;
+
 /// A pending task, with a link to complete it.
 pub(super) struct UserTask {
     /// `warn` for the user's own account, and `info` for other users' requests.
@@ -64,6 +67,12 @@ pub(super) fn list(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
         tasks.push(UserTask { tone: "warn", title, text: lang.text("home-end-text"), next: support_link });
     }
     tasks.extend(expiring_memberships_task(request, reader, notice_horizon_ms)?);
+    let factors = reader.factors(request.user_id())?;
+    if !factors.is_empty() && factors.recovery_codes.len() < MIN_RECOVERY_CODES {
+        let title = lang.with("factor-recovery-left", "count", factors.recovery_codes.len());
+        let message = lang.text("home-recovery-text");
+        tasks.push(UserTask::new(title, message, "/account/security", lang.text("home-recovery-go")));
+    }
     let PendingCounts { registrations, group_requests, claims, deletions, .. } =
         PendingCounts::count(view, realm, &request.caller)?;
     for (count, key, message_key, href, button_key) in [

@@ -5,9 +5,11 @@ use std::time::Duration;
 use raft_store_core::Read as _;
 use woad_identity::authentication::signin::SignInFailure;
 use woad_identity::events::rejection::{self, FlushKind, ProcessRun, RejectionCounter};
+use woad_identity::users::admin_role::{self, Role, RoleHolder};
 use woad_identity::users::user::{LinkedIdentity, Provenance};
 use woad_identity::users::{group, user};
 use woad_identity::{Caller, UserId};
+use woad_ui::form_fields::ACTION_FIELD;
 
 use super::testing::{ATLAS, fixture_with_atlas, follow_redirect, press, user_url};
 use crate::testing::{BEN, ConsoleFixture, MIRA, PageExt as _, vo};
@@ -42,6 +44,41 @@ async fn user_without_credentials_is_offered_a_password_link() {
     let page = ada.get(&user_url(id)).await;
     assert!(page.contains_text("Kai can't sign in yet"), "{}", page.text);
     assert!(press(&ada, &page, "Show password link").await.contains_text("/link/"));
+}
+
+#[tokio::test]
+async fn user_and_administrator_see_that_recovery_codes_are_running_out() {
+    let fixture = ConsoleFixture::new();
+    let (ada, mira) = (fixture.browser("ada"), fixture.browser("mira"));
+    assert!(!mira.get("/home").await.contains_text("recovery code"));
+    for (count, is_warned) in [(3, false), (2, true), (0, true)] {
+        fixture.insert_factor(MIRA, count);
+        let text = format!("{count} recovery codes are left.");
+        let home = mira.get("/home").await;
+        assert_eq!((home.status, home.contains_text(&text)), (200, is_warned), "{count} codes");
+        assert!(ada.get(&user_url(MIRA)).await.contains_text(&text));
+    }
+}
+
+#[tokio::test]
+async fn administrator_removes_a_trusted_device_and_a_reader_cannot() {
+    let fixture = ConsoleFixture::new();
+    let device = fixture.insert_trusted_device(MIRA, "192.0.2.7");
+    let holder = RoleHolder::User(BEN);
+    fixture.run_operation(|tx| admin_role::grant(tx, &vo(), Role::Reader, holder, None, &Caller::system()));
+    let (ada, ben) = (fixture.browser("ada"), fixture.browser("ben"));
+    let readers_page = ben.get(&user_url(MIRA)).await;
+    assert!(readers_page.status == 200 && !readers_page.text.contains("remove-device"));
+    let csrf = readers_page.field_value("csrf");
+    let fields = [("csrf", csrf.as_str()), (ACTION_FIELD, "remove-device"), ("device", &device)];
+    let prompt = ben.post(&user_url(MIRA), &fields).await;
+    assert_eq!(ben.submit_form(&user_url(MIRA), &prompt, &[]).await.status, 403);
+
+    let page = ada.get(&user_url(MIRA)).await;
+    assert!(page.contains_text("Trusted device until") && page.contains_text("192.0.2.7"), "{}", page.text);
+    let prompt = press(&ada, &page, "Stop trusting Unknown browser").await;
+    let page = follow_redirect(&ada, &ada.submit_form(&user_url(MIRA), &prompt, &[]).await).await;
+    assert!(page.contains_text("The device is no longer trusted.") && !page.contains_text("192.0.2.7"));
 }
 
 #[tokio::test]

@@ -68,11 +68,12 @@ impl FactorsView {
 }
 
 /// Asks the user for confirmation, unless they have already confirmed. The message keys are for the title, the
-/// description and the button.
+/// description and the button. The confirmation form carries the hidden `field`.
 pub(super) async fn require_confirmation(
     request: &AuthenticatedRequest,
     action: &str,
     [title_key, description_key, submit_key]: [&str; 3],
+    field: (&str, &str),
 ) -> Result<(), PageError> {
     if request.has_confirmed(action) && !request.is_redisplay() {
         return Ok(());
@@ -83,12 +84,7 @@ pub(super) async fn require_confirmation(
         text: vec![plain(&lang.text(description_key))],
         submit: lang.text(submit_key),
         action: action.to_owned(),
-        fields: request
-            .form()
-            .get(FACTOR_FIELD)
-            .map(|selector| (FACTOR_FIELD.to_owned(), selector.to_owned()))
-            .into_iter()
-            .collect(),
+        fields: vec![(field.0.to_owned(), field.1.to_owned())],
         confirmation_value: action.to_owned(),
         back_url: "/account/security".to_owned(),
         ..ConfirmationPrompt::default()
@@ -124,8 +120,9 @@ pub(super) async fn handle_rejection(
 pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let messages = ["factor-remove-title", "factor-remove-text", "account-identity-remove"];
-    require_confirmation(&request, "/account/factors/remove", messages).await?;
-    let selector = match request.form().get(FACTOR_FIELD).unwrap_or_default() {
+    let factor_id = request.form().get(FACTOR_FIELD).unwrap_or_default();
+    require_confirmation(&request, "/account/factors/remove", messages, (FACTOR_FIELD, factor_id)).await?;
+    let selector = match factor_id {
         APP => FactorSelector::App,
         id => FactorSelector::Passkey(BASE64_URL_SAFE_NO_PAD.decode(id).unwrap_or_default()),
     };

@@ -6,14 +6,16 @@ use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::Freshness;
-use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_http::qr_code::QrCode;
+use woad_http::{Services, cookie};
 use woad_identity::authentication::factor::{AddFactorError, MAX_PASSKEYS, NewPasskey, RecoveryCodes, TotpSecret};
 use woad_identity::authentication::required_action::{self, AddFactorStepError, NewFactor, SignInPurpose};
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::text::trim;
 use woad_identity::users::access_blocker::AccessBlocker;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::flash::FlashMessage;
 
 use super::passkey_form::{self, PasskeyCeremony, PasskeyOffer};
 use super::pending_sign_in::{PendingFactorStep, reload_realm, sign_in_expired};
@@ -103,8 +105,18 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     render(&page_request, &sign_in, StatusCode::OK, None, FormErrors::empty()).await
 }
 
+/// Responds to a form whose sign-in is over, as it is when the user reloads the page with their first recovery codes.
+async fn redirect_to_security_page(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let Ok(request) = AuthenticatedRequest::for_page(services, call).await else { return Ok(sign_in_expired()) };
+    let outcome = FlashMessage::failure(request.lang().text("factor-add-repeated"));
+    request.redirect_with_outcome("/account/security", outcome).await
+}
+
 /// Handles `POST /login/factor/new`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+    if call.cookie(cookie::SIGN_IN).is_none() {
+        return redirect_to_security_page(services, call).await;
+    }
     let mut page_request = PageRequest::new(services, call);
     let sign_in = PendingFactorStep::load(&mut page_request, AccessBlocker::FactorMissing).await?;
     if !sign_in.has_valid_csrf(&page_request).await? {
@@ -135,7 +147,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         return finished;
     }
     // This is the only time the codes are shown, so show them even if the session could not be created.
-    recovery_codes::render_before_redirect(&page_request, &codes, finished.unwrap_or_else(|_| sign_in_expired())).await
+    let redirect = finished.unwrap_or_else(|_| sign_in_expired());
+    recovery_codes::render_before_redirect(&page_request, &sign_in.pending.user.row.user_name, &codes, redirect).await
 }
 
 async fn reject(

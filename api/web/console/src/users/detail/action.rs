@@ -37,6 +37,7 @@ user_actions! {
     ShowLink "show-link",
     /// Removes all of the user's second factors.
     ResetFactors "reset-factors",
+    RemoveTrustedDevice "remove-device",
     /// Signs the user out everywhere.
     SignOutEverywhere "end-access",
     /// Revokes a client's access to the user's data.
@@ -67,6 +68,7 @@ impl UserAction {
         matches!(
             self,
             Self::ResetFactors
+                | Self::RemoveTrustedDevice
                 | Self::SignOutEverywhere
                 | Self::RevokeConsent
                 | Self::RemoveCertificate

@@ -14,8 +14,8 @@ use woad_ui::i18n::Lang;
 use woad_ui::time_format;
 
 use super::action::UserAction;
-use super::is_allowed;
 use super::section::{SectionButton, SectionRow, UserSection};
+use super::{is_allowed, trusted_devices};
 
 /// Returns `label`, or the fallback if the label is empty.
 fn label_or(label: &str, fallback: &str) -> String {
@@ -57,10 +57,12 @@ fn factors_row(request: &AuthenticatedRequest, view: &View<'_>, id: UserId) -> R
     }
     let reset = is_allowed(request, view, Permission::ResetFactors(id))?
         .then(|| SectionButton::user_action(lang.text("user-reset-factors"), id, UserAction::ResetFactors, &[]));
+    let mut details = describe_factors(lang, &factors);
+    details.push(lang.with("factor-recovery-left", "count", factors.recovery_codes.len()));
     Ok(Some(SectionRow {
         label: lang.text("user-check-mfa"),
         icon: Some("passkey"),
-        details: describe_factors(lang, &factors),
+        details,
         buttons: reset.into_iter().collect(),
         ..SectionRow::default()
     }))
@@ -144,6 +146,7 @@ pub(super) fn credentials_section(
         }
     };
     rows.extend(factors_row(request, view, id)?);
+    rows.extend(trusted_devices::list_rows(request, view, id)?);
     rows.extend(row.certificates.iter().map(certificate_row));
     rows.extend(row.ssh_keys.iter().map(ssh_key_row));
     rows.extend(row.linked.iter().map(identity_row));

@@ -41,6 +41,7 @@ const fn title_and_submit_keys(action: UserAction) -> Option<(&'static str, &'st
             return None;
         }
         UserAction::ResetFactors => ("user-ask-reset-factors", "user-reset-factors"),
+        UserAction::RemoveTrustedDevice => ("user-ask-remove-device", "trusted-remove"),
         UserAction::SignOutEverywhere => ("user-ask-end-access", "account-session-end-all"),
         UserAction::RevokeConsent => ("user-ask-revoke", "user-revoke"),
         UserAction::AddCertificate => ("user-ask-certificate", "user-add"),
@@ -64,6 +65,7 @@ const fn title_and_submit_keys(action: UserAction) -> Option<(&'static str, &'st
 const fn effect_key(action: UserAction) -> Option<&'static str> {
     Some(match action {
         UserAction::ResetFactors => "user-means-reset-factors",
+        UserAction::RemoveTrustedDevice => "user-means-remove-device",
         UserAction::SignOutEverywhere => "user-means-end-access",
         UserAction::RevokeConsent => "user-means-revoke",
         UserAction::RemoveCertificate | UserAction::RemoveKey | UserAction::UnlinkAccount => "user-means-unlink",

@@ -21,6 +21,7 @@ mod section;
 mod show;
 mod sign_in_summary;
 mod submit;
+mod trusted_devices;
 
 use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, Tx};
 use woad_enrolment::group_request::display_name;

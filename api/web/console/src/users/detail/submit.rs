@@ -17,7 +17,7 @@ use super::action::UserAction;
 use super::outcome::UserActionOutcome;
 use super::{
     admin_roles, attributes_and_labels, aup_signature, confirm, delete_erase, href, linked_credentials, load_user,
-    password_link, reset_mfa, revoke_consent, revoke_sessions,
+    password_link, reset_mfa, revoke_consent, revoke_sessions, trusted_devices,
 };
 use crate::path::IdPath;
 
@@ -42,6 +42,7 @@ async fn execute(
         UserAction::GrantRole => admin_roles::grant(request, id).await,
         UserAction::RevokeRole => admin_roles::revoke(request, id).await,
         UserAction::ResetFactors => reset_mfa::reset(request, id).await,
+        UserAction::RemoveTrustedDevice => trusted_devices::remove(request, id).await,
         UserAction::SignOutEverywhere => revoke_sessions::revoke_all(request, id).await,
         UserAction::RevokeConsent => revoke_consent::revoke(request, id).await,
         UserAction::RequireAupSignature => aup_signature::require_again(request, id).await,
