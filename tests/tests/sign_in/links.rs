@@ -61,8 +61,8 @@ fn extract_links(page: &str) -> Vec<(String, bool)> {
 fn url_pattern(url: &Url) -> String {
     let mut path: Vec<&str> = Vec::new();
     for part in url.path().split('/') {
-        let is_name =
-            part != "new" && matches!(path[..], ["", "applications"] | [.., "scopes" | "mails"] | [.., "mails", "*"]);
+        let is_name = part != "new"
+            && matches!(path[..], ["", "applications"] | [.., "own" | "scopes" | "mails"] | [.., "mails", "*"]);
         path.push(if is_name || IDS.is_match(part) { "*" } else { part });
     }
     let query: Vec<(String, String)> = url.query_pairs().into_owned().collect();
