@@ -7,7 +7,7 @@ use http::{HeaderMap, Uri};
 use crate::context::RequestContext;
 use crate::error::{ErrorFormat, HttpRequestError};
 use crate::host::find_local_realm;
-use crate::page::{ErrorPage, PageErrorKind, render_error_page};
+use crate::page::{ErrorPage, PageErrorKind, PageRealm, render_error_page};
 use crate::services::Services;
 
 /// Chooses how a rejection is rendered: in the error format of the path's protocol for API clients, or as an HTML page
@@ -65,7 +65,10 @@ impl RejectionResponder {
     ) -> Response {
         match &self.page_services {
             Some(services) if self.should_render_page(headers) => {
-                let realm = find_local_realm(services, context, uri, headers).await;
+                let realm = match find_local_realm(services, context, uri, headers).await {
+                    Some(record) => Some(PageRealm::load(services, context, record).await),
+                    None => None,
+                };
                 let page = ErrorPage::new(PageErrorKind::Rejected(rejection), context, headers, realm.as_ref());
                 let mut response = render_error_page(services.page_renderer.as_ref(), &page);
                 rejection.add_headers(&mut response);

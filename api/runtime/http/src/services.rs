@@ -7,7 +7,9 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use parking_lot::Mutex;
-use raft_store_core::{Freshness, Store, StoreError, StoreRequest, StoreResponse, StoredRecord, Tx, TxDecision, View};
+use raft_store_core::{
+    Freshness, Revision, Store, StoreError, StoreRequest, StoreResponse, StoredRecord, Tx, TxDecision, View,
+};
 use woad_admission::{RateLimiter, Throttle};
 use woad_identity::RealmId;
 use woad_identity::authentication::signin::{self, PasswordProof, SignInAttempt};
@@ -107,6 +109,8 @@ pub struct ServicesInner {
     pub cluster: Option<Arc<dyn ClusterHealthProvider>>,
     /// A cache of the realms of recently requested hosts.
     pub(crate) realms_by_host: Arc<ViewCache<HostName, StoredRecord<Realms>>>,
+    /// A cache of the revision of each realm's logo, if it has one.
+    pub(crate) logo_revisions: Arc<ViewCache<RealmId, Option<Revision>>>,
     /// Caches, for each client ID from an ambiguous Basic header, whether that client omits the form encoding.
     pub(crate) basic_auth_is_undecoded: Arc<ViewCache<(RealmId, String), bool>>,
     /// The in-memory listings of users and groups.
@@ -162,6 +166,7 @@ impl Services {
             secret_uses: Arc::default(),
             cluster: None,
             realms_by_host: Arc::default(),
+            logo_revisions: Arc::default(),
             basic_auth_is_undecoded: Arc::default(),
             listings: Arc::default(),
             device_flow: Arc::default(),

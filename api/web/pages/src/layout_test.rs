@@ -125,7 +125,16 @@ async fn autofocus_is_on_the_first_missing_field() {
 async fn error_page_shows_the_logo_or_else_the_icon() {
     let fixture = Fixture::new();
     let browser = fixture.browser();
-    assert!(browser.get("/link/x").await.text.contains("src=\"/woad/logo?or=icon\""));
-    assert_eq!(browser.get("/woad/logo?or=icon").await.headers["content-type"], "image/svg+xml");
-    assert_eq!(browser.get("/woad/logo").await.status, 404);
+    let png = b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR\0\0\0\x40\0\0\0\x40\x08\x06\0\0\0";
+    for logo in [&[][..], png, &[]] {
+        let patch = RealmPatch { logo: Some(logo.to_vec()), ..RealmPatch::default() };
+        fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
+        // One error comes from a handler, and the other from reading the request.
+        for path in ["/link/x", "/login?done=a&done=b"] {
+            let page = browser.get(path).await;
+            assert!(page.status >= 400, "{path}");
+            assert_eq!(page.text.contains("src=\"/woad/logo?v="), !logo.is_empty(), "{path}");
+            assert_eq!(page.text.contains("class=\"mark\""), logo.is_empty(), "{path}");
+        }
+    }
 }

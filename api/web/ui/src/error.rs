@@ -55,7 +55,7 @@ impl PageRenderer for DefaultPageRenderer {
             detail,
             next: build_next_link(lang, page),
             reference: shorten_reference(&page.reference).to_owned(),
-            layout: PageLayout::minimal(lang, page.realm.as_ref()),
+            layout: PageLayout::minimal(lang, page.realm.as_ref(), page.logo_revision),
         };
         page::render(page.kind.status(), &template)
     }
@@ -155,6 +155,7 @@ mod tests {
         let page = ErrorPage {
             kind: PageErrorKind::Throttled,
             realm: None,
+            logo_revision: None,
             reference: Arc::from("x"),
             languages: String::new(),
             retry_after: None,

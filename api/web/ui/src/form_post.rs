@@ -17,7 +17,8 @@ struct FormPostPage<'a> {
 }
 
 pub(crate) fn render(call: &PageCall, form: &FormPostResponse) -> Response {
-    let layout = PageLayout::minimal(locale::negotiate(&call.parts.headers, None), Some(&call.realm));
+    let layout =
+        PageLayout::minimal(locale::negotiate(&call.parts.headers, None), Some(&call.realm), call.logo_revision);
     let redirects_to_client = true;
     page::render_with_script(StatusCode::OK, &FormPostPage { layout, form }, redirects_to_client)
 }

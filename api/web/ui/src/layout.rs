@@ -1,6 +1,6 @@
 //! The layout around every page: the realm's name and logo, the help link and the language switcher.
 
-use raft_store_core::{AbortError, Read, StoredRecord};
+use raft_store_core::{AbortError, Read, Revision, StoredRecord};
 use woad_http::page::PageCall;
 use woad_identity::realms::realm::{self, Colour, Realms};
 use woad_identity::users::organisation::Organisations;
@@ -41,12 +41,11 @@ pub struct PageLayout {
 impl PageLayout {
     /// Creates a layout without reading the store, for pages such as errors, which may be needed before the realm is
     /// known.
-    pub fn minimal(lang: Lang, realm: Option<&StoredRecord<Realms>>) -> Self {
+    pub fn minimal(lang: Lang, realm: Option<&StoredRecord<Realms>>, logo_revision: Option<Revision>) -> Self {
         Self {
             lang,
             organisation: realm.map(organisation_name).unwrap_or_default(),
-            // Whether the realm has a logo is unknown here, so the URL falls back to Woad's icon.
-            logo_url: realm.map(|_| "/woad/logo?or=icon".to_owned()),
+            logo_url: logo_revision.map(|revision| format!("/woad/logo?v={}", revision.0)),
             accent: realm.and_then(|realm| realm.row.accent()),
             help_url: realm.and_then(|realm| support::href(&realm.row)),
             privacy_url: realm.map(|realm| realm.row.privacy_url.clone()).filter(|url| !url.is_empty()),
@@ -63,11 +62,10 @@ impl PageLayout {
     /// # Errors
     /// When the store is unavailable.
     pub fn for_request(read: &impl Read, call: &PageCall, lang: Lang) -> Result<Self, AbortError> {
-        let logo_url = realm::get_logo(read, &call.realm.key)?.map(|logo| format!("/woad/logo?v={}", logo.revision.0));
+        let logo_revision = realm::get_logo(read, &call.realm.key)?.map(|logo| logo.revision);
         Ok(Self {
-            logo_url,
             languages: language_switcher::list_links(call, lang),
-            ..Self::minimal(lang, Some(&call.realm))
+            ..Self::minimal(lang, Some(&call.realm), logo_revision)
         })
     }
 

@@ -130,7 +130,6 @@ pub async fn serve_plant(_: Services, call: AssetCall) -> Response {
 }
 
 /// Serves the logo of the realm or an organisation. Reads this replica's local state, so it works without a quorum.
-/// With `or=icon`, Woad's icon replaces a logo that is missing or cannot be read.
 ///
 /// # Errors
 /// When the store is unavailable.
@@ -146,12 +145,8 @@ pub async fn serve_logo(services: Services, SessionlessCall(call): SessionlessCa
             Some(Err(_)) => Ok(None),
         }
     });
-    let logo = logo.await;
-    if page_request.call.query.get("or") == Some("icon") && !matches!(logo, Ok(Some(_))) {
-        return Ok(serve_file(&parts.uri, &parts.headers, "image/svg+xml", ICON.as_bytes(), &ICON_TAG));
-    }
     let (png, revision) =
-        logo?.filter(|(png, _)| !png.is_empty()).ok_or_else(|| page_request.fail(PageErrorKind::NotFound))?;
+        logo.await?.filter(|(png, _)| !png.is_empty()).ok_or_else(|| page_request.fail(PageErrorKind::NotFound))?;
     Ok(serve_file(&parts.uri, &parts.headers, "image/png", &png, &revision.0.to_string()))
 }
 

@@ -2,13 +2,13 @@
 
 use axum::response::Response;
 use http::Method;
-use raft_store_core::StoredRecord;
+use raft_store_core::{Revision, StoredRecord};
 use woad_identity::Caller;
 use woad_identity::authentication::session::LiveSession;
 use woad_identity::opaque_token::TokenHash;
 use woad_identity::realms::realm::Realms;
 
-use super::{ErrorPage, PageErrorKind, PageRenderer, render_error_page};
+use super::{ErrorPage, PageErrorKind, PageRealm, PageRenderer, render_error_page};
 use crate::context::RequestContext;
 use crate::cookie::{self, Cookie};
 use crate::form::{self, Form};
@@ -29,6 +29,8 @@ pub struct PageCall {
     pub context: RequestContext,
     /// The realm for the request's host, as known to this replica. An operation reads it again in its own view.
     pub realm: StoredRecord<Realms>,
+    /// The revision of the realm's logo, if it has one.
+    pub logo_revision: Option<Revision>,
     /// The method, URI and headers.
     pub parts: http::request::Parts,
     /// The query parameters.
@@ -57,11 +59,12 @@ impl PageCall {
         Ok(Self::new(incoming, realm, query, form))
     }
 
-    fn new(incoming: IncomingRequest, realm: StoredRecord<Realms>, query: Form, form: Form) -> Self {
+    fn new(incoming: IncomingRequest, realm: PageRealm, query: Form, form: Form) -> Self {
         let IncomingRequest { context, parts, .. } = incoming;
         let presented_session = session_cookie::read_token_hash(&parts.headers);
         let row_limit = RowLimit::for_request(&parts);
-        Self { context, realm, parts, query, form, session: None, presented_session, row_limit }
+        let PageRealm { record: realm, logo_revision } = realm;
+        Self { context, realm, logo_revision, parts, query, form, session: None, presented_session, row_limit }
     }
 
     pub(super) async fn confirm_session(self, services: &Services) -> Result<Self, Rejection> {
@@ -110,7 +113,8 @@ impl PageCall {
     /// Creates an error page in this request's realm and language.
     #[must_use]
     pub fn error_page(&self, kind: PageErrorKind) -> ErrorPage {
-        ErrorPage::new(kind, &self.context, &self.parts.headers, Some(&self.realm)).with_retry_url(&self.parts)
+        let realm = PageRealm { record: self.realm.clone(), logo_revision: self.logo_revision };
+        ErrorPage::new(kind, &self.context, &self.parts.headers, Some(&realm)).with_retry_url(&self.parts)
     }
 
     /// Returns the caller: the session's user, or an anonymous caller if there is no valid session.
@@ -204,10 +208,10 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for RawParametersCall {
 async fn resolve_realm_and_check_path(
     services: &Services,
     incoming: &mut IncomingRequest,
-) -> Result<StoredRecord<Realms>, Rejection> {
+) -> Result<PageRealm, Rejection> {
     let pages = services.page_renderer.as_ref();
     let realm = match host::resolve_realm(services, &incoming.context, &incoming.parts).await {
-        Ok(realm) => realm,
+        Ok(record) => PageRealm::load(services, &incoming.context, record).await,
         Err(error) => return Err(reject_unknown_realm(pages, incoming, error)),
     };
     match incoming.path().await {
@@ -228,7 +232,7 @@ fn reject(
     pages: &dyn PageRenderer,
     kind: PageErrorKind,
     incoming: &IncomingRequest,
-    realm: Option<&StoredRecord<Realms>>,
+    realm: Option<&PageRealm>,
 ) -> Rejection {
     let page = ErrorPage::new(kind, &incoming.context, &incoming.parts.headers, realm);
     let mut response = render_error_page(pages, &page);

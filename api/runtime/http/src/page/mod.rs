@@ -3,6 +3,7 @@
 mod call;
 mod csrf;
 mod origin;
+mod realm;
 
 #[cfg(test)]
 mod tests;
@@ -13,7 +14,7 @@ use axum::response::{IntoResponse, Response};
 use http::header::{ACCEPT_LANGUAGE, CONTENT_TYPE, LOCATION, RETRY_AFTER};
 use http::request::Parts;
 use http::{HeaderMap, HeaderValue, Method, StatusCode};
-use raft_store_core::{PermissionDenial, StoreError, StoredRecord};
+use raft_store_core::{PermissionDenial, Revision, StoreError, StoredRecord};
 use woad_identity::clients::client::registration::document::DocumentError;
 use woad_identity::protocols::oauth::authorize::{self, FormPostResponse, RedirectUrl};
 use woad_identity::realms::realm::Realms;
@@ -26,6 +27,7 @@ pub use call::{PageCall, RawParametersCall, SessionlessCall, UploadCall};
 pub use csrf::CsrfCheckedCall;
 
 pub(crate) use origin::{is_same_origin, may_be_same_origin};
+pub(crate) use realm::PageRealm;
 
 /// The form field with the CSRF token, which proves that we showed the form to this browser (see
 /// [`woad_identity::authentication::csrf`]).
@@ -138,6 +140,8 @@ pub struct ErrorPage {
     pub kind: PageErrorKind,
     /// The realm for the request's host, if there is one.
     pub realm: Option<StoredRecord<Realms>>,
+    /// The revision of the realm's logo, if it has one.
+    pub logo_revision: Option<Revision>,
     /// The request's ID in our logs, which the user can quote when asking for help.
     pub reference: Arc<str>,
     /// The user's languages in `Accept-Language` format: first the one they chose on our pages, then their browser's.
@@ -154,18 +158,18 @@ pub struct ErrorPage {
 
 impl ErrorPage {
     /// Creates an error page for a request.
-    #[must_use]
-    pub fn new(
+    pub(crate) fn new(
         kind: PageErrorKind,
         context: &RequestContext,
         headers: &HeaderMap,
-        realm: Option<&StoredRecord<Realms>>,
+        realm: Option<&PageRealm>,
     ) -> Self {
         let accepted = headers.get(ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok());
         let languages: Vec<&str> = cookie::LANGUAGE.get(headers).into_iter().chain(accepted).collect();
         Self {
             kind,
-            realm: realm.cloned(),
+            realm: realm.map(|realm| realm.record.clone()),
+            logo_revision: realm.and_then(|realm| realm.logo_revision),
             reference: Arc::clone(&context.id),
             languages: languages.join(", "),
             retry_after: None,
