@@ -10,7 +10,7 @@ use crate::testing::{Fixture, PASSWORD, PageExt, is_login_redirect, vo};
 
 const ALICE: UserId = UserId([1; 16]);
 
-fn set_aup(fixture: &Fixture, renewal: SignatureRenewal) {
+pub(crate) fn set_aup(fixture: &Fixture, renewal: SignatureRenewal) {
     let text = format!("Be <b>kind</b>.\nAlways.\n\n{renewal:?}");
     let patch = AupPatch {
         url: Some("https://example.org/aup".into()),

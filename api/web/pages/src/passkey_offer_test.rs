@@ -2,9 +2,11 @@
 
 use raft_store_core::Read as _;
 use woad_identity::authentication::password_reset_link::LinkKind;
+use woad_identity::lifecycle::aup::SignatureRenewal;
 use woad_identity::realms::realm::SettingsPatch;
 use woad_test_authenticator::{AuthenticatorApp, Passkey, PasskeyAlgorithm};
 
+use crate::aup_test::set_aup;
 use crate::factor_test::{ADD_PATH, ORIGIN, is_signed_in, require_for_all_users, submit_passkey, update_settings};
 use crate::testing::{Browser, FORM_CONTENT_TYPE, Fixture, PASSWORD, PageExt, TestResponse};
 
@@ -44,7 +46,7 @@ async fn password_link_obeys_the_rules_of_every_sign_in() {
     let fixture = Fixture::new();
     require_for_all_users(&fixture);
     let browser = fixture.browser();
-    assert_eq!(choose_first_password(&fixture, &browser).await.location(), ADD_PATH);
+    assert_eq!(choose_first_password(&fixture, &browser).await.location(), format!("{ADD_PATH}?done=password"));
     assert!(!browser.get(OFFER_PATH).await.contains_text("Not now") && !is_signed_in(&browser).await);
 
     let fixture = Fixture::new();
@@ -86,6 +88,37 @@ async fn reloading_the_first_recovery_codes_leads_to_the_security_page() {
     let reloaded = browser.post(OFFER_PATH, &[("client_data", "")]).await;
     assert!(browser.get(reloaded.location()).await.contains_text("If you have not saved your recovery codes"));
     assert_eq!(fixture.browser().post(OFFER_PATH, &[("client_data", "")]).await.location(), "/login?done=over");
+}
+
+#[tokio::test]
+async fn reloading_the_first_recovery_codes_before_another_step_explains_how_to_get_new_ones() {
+    let fixture = Fixture::new();
+    require_for_all_users(&fixture);
+    set_aup(&fixture, SignatureRenewal::Immediately);
+    let browser = fixture.browser();
+    choose_first_password(&fixture, &browser).await;
+    let page = submit_passkey(&browser, ADD_PATH, &mut Passkey::new(ORIGIN, PasskeyAlgorithm::Es256), &[]).await;
+    assert_eq!(AuthenticatorApp::recovery_codes(&page.text).len(), 10);
+    let reloaded = browser.post(ADD_PATH, &[("client_data", "")]).await;
+    assert!(reloaded.contains_text("generate new ones under Security"), "{}", reloaded.text);
+    assert!(reloaded.text.contains("href=\"/login/rules\"") && !is_signed_in(&browser).await);
+    browser.open_and_submit("/login/rules", &[]).await;
+    assert!(is_signed_in(&browser).await);
+}
+
+#[tokio::test]
+async fn step_after_a_password_link_says_that_the_password_is_set() {
+    let requirements: [fn(&Fixture); 2] =
+        [require_for_all_users, |fixture| set_aup(fixture, SignatureRenewal::Immediately)];
+    for require in requirements {
+        let fixture = Fixture::new();
+        require(&fixture);
+        let browser = fixture.browser();
+        let chosen = choose_first_password(&fixture, &browser).await;
+        assert!(browser.get(chosen.location()).await.contains_text("Your password is set."));
+        let later = browser.sign_in("/login", "carol", PASSWORD).await;
+        assert!(!browser.get(later.location()).await.contains_text("Your password is set."));
+    }
 }
 
 #[tokio::test]

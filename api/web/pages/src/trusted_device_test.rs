@@ -91,6 +91,7 @@ async fn trust_needs_the_realms_setting_and_a_real_factor() {
     allow_days(&fixture, 7);
     let wrong = browser.open_and_submit(VERIFY_PATH, &[("code", "x"), ("trust", "true")]).await;
     assert!(wrong.contains_text("Trust this browser for 7 days") && wrong.cookie(COOKIE).is_none());
+    assert!(wrong.contains_text("no effect if you use a recovery code"));
     assert!(is_asked_for_factor(&ask_for_trust(&fixture, &codes[0]).await, "alice").await);
 }
 
@@ -101,6 +102,7 @@ async fn password_reset_in_a_trusted_browser_asks_for_the_factor() {
     let link = fixture.create_link(1, LinkKind::SetPassword);
     let chosen = browser.open_and_submit(&link, &[("password", PASSWORD), ("again", PASSWORD)]).await;
     assert!(leads_to_factor(&browser, chosen.location()).await && !is_signed_in(&browser).await);
+    assert!(browser.get(chosen.location()).await.contains_text("Your password is set."));
 
     let other = ask_for_trust(&fixture, &next_code(&fixture, &app)).await;
     assert!(!is_asked_for_factor(&other, "alice").await);

@@ -9,6 +9,7 @@ use woad_identity::authentication::session::{self, LiveSession};
 use woad_identity::opaque_token::{OpaqueToken, TokenHash};
 
 use crate::error::PageError;
+use crate::flash::FlashMessage;
 use crate::i18n::Lang;
 use crate::layout::PageLayout;
 use crate::{language_switcher, locale};
@@ -21,6 +22,8 @@ pub struct PageRequest {
     pub call: PageCall,
     /// The language of the response.
     pub lang: Lang,
+    /// A message for the top of the page.
+    pub notice: Option<FlashMessage>,
 }
 
 /// Binds a form to this browser, so that no other site can post it (CSRF).
@@ -37,7 +40,7 @@ impl PageRequest {
     /// Wraps a request and selects the language that it asks for.
     pub fn new(services: Services, call: PageCall) -> Self {
         let lang = locale::negotiate(&call.parts.headers, call.query.get("ui_locales"));
-        Self { services, call, lang }
+        Self { services, call, lang, notice: None }
     }
 
     /// Switches to the language that an authorization request asks for, if it is supported.
@@ -114,7 +117,7 @@ impl PageRequest {
     /// # Errors
     /// When storage fails.
     pub fn layout(&self, read: &impl Read) -> Result<PageLayout, AbortError> {
-        PageLayout::for_request(read, &self.call, self.lang)
+        Ok(PageLayout { outcome: self.notice.clone(), ..PageLayout::for_request(read, &self.call, self.lang)? })
     }
 
     /// Returns the session that the browser presents, if it is valid in this view.

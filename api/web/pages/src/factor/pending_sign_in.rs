@@ -31,8 +31,14 @@ impl PendingFactorStep {
     /// Loads the sign-in that is waiting at this step. Otherwise, redirects the browser to the step that its sign-in is
     /// waiting at, or to a new sign-in.
     pub(super) async fn load(page_request: &mut PageRequest, step: AccessBlocker) -> Result<Self, PageError> {
+        let sign_in = Self::find(page_request).await?;
+        sign_in.ok_or_else(|| PageError::from_response(sign_in_expired()))?.require_step(step)
+    }
+
+    /// Loads this browser's sign-in, whichever step it is waiting at.
+    pub(super) async fn find(page_request: &mut PageRequest) -> Result<Option<Self>, PageError> {
         let Some(token) = page_request.call.cookie(cookie::SIGN_IN).and_then(TokenHash::from_presented) else {
-            return Err(PageError::from_response(sign_in_expired()));
+            return Ok(None);
         };
         let lookup = page_request.view(Freshness::Linearizable, |view| {
             let realm = reload_realm(page_request, view)?;
@@ -46,16 +52,25 @@ impl PendingFactorStep {
                 pending,
             }))
         });
-        let sign_in = lookup.await?.ok_or_else(|| PageError::from_response(sign_in_expired()))?;
-        match sign_in.pending.required_action {
-            Some(missing) if missing == step => {}
-            Some(other) => return Err(PageError::from_response(page::see_other(login::required_action_path(other)))),
-            None => return Err(PageError::from_response(sign_in_expired())),
-        }
-        if let Some(return_target) = &sign_in.next {
-            page_request.set_language(return_target.ui_locales());
-        }
+        let sign_in = lookup.await?;
+        login::prepare_step_page(page_request, sign_in.as_ref().and_then(|sign_in| sign_in.next.as_ref()));
         Ok(sign_in)
+    }
+
+    /// Redirects the browser unless the sign-in is waiting at this step.
+    pub(super) fn require_step(self, step: AccessBlocker) -> Result<Self, PageError> {
+        match self.pending.required_action {
+            Some(current) if current == step => Ok(self),
+            Some(other) => Err(PageError::from_response(page::see_other(login::required_action_path(other)))),
+            None => Err(PageError::from_response(sign_in_expired())),
+        }
+    }
+
+    /// Returns the step that the sign-in is waiting at, if the user has a factor and the second-factor steps are complete.
+    pub(super) fn later_step(&self) -> Option<AccessBlocker> {
+        let step = self.pending.required_action?;
+        let is_factor_step = matches!(step, AccessBlocker::FactorMissing | AccessBlocker::FactorNotVerified);
+        (!is_factor_step && !self.factors.is_empty()).then_some(step)
     }
 
     /// Returns whether the submitted form's CSRF token belongs to this sign-in.

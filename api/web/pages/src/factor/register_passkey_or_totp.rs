@@ -6,9 +6,9 @@ use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::Freshness;
+use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_http::qr_code::QrCode;
-use woad_http::{Services, cookie};
 use woad_identity::authentication::factor::{AddFactorError, MAX_PASSKEYS, NewPasskey, RecoveryCodes, TotpSecret};
 use woad_identity::authentication::required_action::{self, AddFactorStepError, NewFactor, SignInPurpose};
 use woad_identity::opaque_token::OpaqueToken;
@@ -16,13 +16,14 @@ use woad_identity::text::trim;
 use woad_identity::users::access_blocker::AccessBlocker;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::flash::FlashMessage;
+use woad_ui::message::{self, PageMessage};
 
 use super::passkey_form::{self, PasskeyCeremony, PasskeyOffer};
 use super::pending_sign_in::{PendingFactorStep, reload_realm, sign_in_expired};
 use super::{email_link, recovery_codes};
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
-use crate::html::message_with_text;
+use crate::html::{message_with_text, plain};
 use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
 use crate::{language_switcher, login, page};
@@ -112,13 +113,27 @@ async fn redirect_to_security_page(services: Services, call: PageCall) -> Result
     request.redirect_with_outcome("/account/security", outcome).await
 }
 
+/// Responds to the same reload if the sign-in has further steps, so that the user has no session yet.
+async fn render_already_added(page_request: &PageRequest, next_step: AccessBlocker) -> Result<Response, PageError> {
+    let lang = page_request.lang;
+    let content = PageMessage {
+        title: lang.text("factor-already-added-title"),
+        text: vec![plain(&lang.text("factor-already-added-text"))],
+        next: Some((login::required_action_path(next_step).to_owned(), lang.text("common-return"))),
+    };
+    message::render(page_request, StatusCode::CONFLICT, content).await
+}
+
 /// Handles `POST /login/factor/new`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if call.cookie(cookie::SIGN_IN).is_none() {
-        return redirect_to_security_page(services, call).await;
-    }
     let mut page_request = PageRequest::new(services, call);
-    let sign_in = PendingFactorStep::load(&mut page_request, AccessBlocker::FactorMissing).await?;
+    let Some(sign_in) = PendingFactorStep::find(&mut page_request).await? else {
+        return redirect_to_security_page(page_request.services, page_request.call).await;
+    };
+    if let Some(step) = sign_in.later_step() {
+        return render_already_added(&page_request, step).await;
+    }
+    let sign_in = sign_in.require_step(AccessBlocker::FactorMissing)?;
     if !sign_in.has_valid_csrf(&page_request).await? {
         let error = Some(page_request.lang.text("common-expired"));
         return render(&page_request, &sign_in, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;

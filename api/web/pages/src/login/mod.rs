@@ -19,6 +19,7 @@ pub(crate) use attempt::{
 pub(crate) use aup::{show as show_aup, submit as sign_aup};
 pub(crate) use choose_password::{finish, show as show_choose_password, submit as choose_password};
 pub(crate) use complete_profile::{show as show_profile, submit as complete_profile};
+pub(crate) use pending_step::prepare_step_page;
 pub(crate) use redirect::{redirect_after_login, required_action_path};
 pub(crate) use show::{show, url_after_password_change};
 pub(crate) use submit::submit;

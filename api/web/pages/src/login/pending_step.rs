@@ -1,9 +1,11 @@
 //! Loads the pending sign-in for the page of a required action.
 
+use http::Method;
 use raft_store_core::{AbortError, Freshness, View};
 use woad_http::cookie;
 use woad_identity::authentication::required_action::{self, LivePendingSignIn};
 use woad_identity::opaque_token::TokenHash;
+use woad_ui::flash::FlashMessage;
 
 use crate::error::PageError;
 use crate::page_request::PageRequest;
@@ -37,9 +39,15 @@ impl<T: Send> PendingStep<T> {
                 Ok(Some(Self { token, pending, next: next_target, details }))
             })
             .await?;
-        if let Some(return_target) = lookup.as_ref().and_then(|step| step.next.as_ref()) {
-            page_request.set_language(return_target.ui_locales());
-        }
+        prepare_step_page(page_request, lookup.as_ref().and_then(|step| step.next.as_ref()));
         Ok(lookup)
+    }
+}
+
+/// Applies the language that the client asked for, and tells a user who comes from a password link that it has worked.
+pub(crate) fn prepare_step_page(page_request: &mut PageRequest, target: Option<&ReturnTarget>) {
+    page_request.set_language(target.and_then(ReturnTarget::ui_locales));
+    if page_request.call.parts.method == Method::GET && page_request.call.query.get("done") == Some("password") {
+        page_request.notice = Some(FlashMessage::success(page_request.lang.text("login-password-set-step")));
     }
 }

@@ -49,6 +49,7 @@ factor-passkey-known = Diesen Passkey haben Sie schon hinzugefügt.
 factor-passkey-too-many = Sie haben schon so viele Passkeys, wie möglich sind. Entfernen Sie zuerst einen.
 factor-passkey-bad-label = Der Name des Passkeys ist zu lang oder enthält Zeichen, die sich nicht darstellen lassen.
 
+factor-trust-hint = Nur auf einem eigenen Gerät. Mit einem Wiederherstellungscode hat dies keine Wirkung.
 factor-trust = { $days ->
     [one] Diesem Browser { $days } Tag lang vertrauen
    *[other] Diesem Browser { $days } Tage lang vertrauen
@@ -76,6 +77,8 @@ factor-recovery-text = Wenn Sie Ihr Gerät verlieren, ersetzt jeder dieser Codes
 factor-recovery-saved = Ich habe sie gesichert
 factor-recovery-download = Herunterladen
 factor-add-repeated = Das Formular ist abgelaufen oder wurde schon abgeschickt. Prüfen Sie unten Ihre zweiten Faktoren. Wenn Sie Ihre Wiederherstellungscodes nicht gesichert haben, erzeugen Sie neue.
+factor-already-added-title = Sie haben schon einen zweiten Faktor hinzugefügt
+factor-already-added-text = Wiederherstellungscodes werden nur einmal angezeigt. Wenn Sie Ihre nicht gesichert haben, schließen Sie die Anmeldung ab und erzeugen Sie in Ihrem Konto unter Sicherheit neue.
 factor-recovery-file = Wiederherstellungscodes von { $user }, heruntergeladen am { $day }. Jeder Code gilt einmal.
 factor-recovery-code = Wiederherstellungscode
 factor-recovery-submit = Wiederherstellungscode benutzen

@@ -49,6 +49,7 @@ factor-passkey-known = You have added this passkey already.
 factor-passkey-too-many = You have the maximum number of passkeys. Remove one first.
 factor-passkey-bad-label = The name of the passkey is too long, or has characters that cannot be shown.
 
+factor-trust-hint = Only on a device of your own. This has no effect if you use a recovery code.
 factor-trust = { $days ->
     [one] Trust this browser for { $days } day
    *[other] Trust this browser for { $days } days
@@ -76,6 +77,8 @@ factor-recovery-text = If you lose your device, you can use each of these codes 
 factor-recovery-saved = I have saved them
 factor-recovery-download = Download
 factor-add-repeated = That form has expired or was already submitted. Check your second factors below. If you have not saved your recovery codes, generate new ones.
+factor-already-added-title = You have already added a second factor
+factor-already-added-text = Recovery codes are shown only once. If you have not saved yours, finish signing in and generate new ones under Security in your account.
 factor-recovery-file = Recovery codes of { $user }, downloaded on { $day }. Each code works once.
 factor-recovery-code = Recovery code
 factor-recovery-submit = Use the recovery code

@@ -49,6 +49,7 @@ factor-passkey-known = Vous avez déjà ajouté cette clé d’accès.
 factor-passkey-too-many = Vous avez atteint le nombre maximal de clés d’accès. Retirez-en une d’abord.
 factor-passkey-bad-label = Le nom de la clé d’accès est trop long ou contient des caractères non affichables.
 
+factor-trust-hint = Seulement sur votre propre appareil. Sans effet si vous utilisez un code de secours.
 factor-trust = { $days ->
     [one] Faire confiance à ce navigateur pendant { $days } jour
    *[other] Faire confiance à ce navigateur pendant { $days } jours
@@ -76,6 +77,8 @@ factor-recovery-text = Si vous perdez votre appareil, chacun de ces codes le rem
 factor-recovery-saved = Je les ai conservés
 factor-recovery-download = Télécharger
 factor-add-repeated = Ce formulaire a expiré ou a déjà été envoyé. Vérifiez vos seconds facteurs ci-dessous. Si vous n’avez pas conservé vos codes de secours, créez-en de nouveaux.
+factor-already-added-title = Vous avez déjà ajouté un second facteur
+factor-already-added-text = Les codes de secours ne sont affichés qu’une fois. Si vous n’avez pas conservé les vôtres, terminez la connexion, puis créez-en de nouveaux dans la rubrique Sécurité de votre compte.
 factor-recovery-file = Codes de secours de { $user }, téléchargés le { $day }. Chaque code ne sert qu’une fois.
 factor-recovery-code = Code de secours
 factor-recovery-submit = Utiliser le code de secours

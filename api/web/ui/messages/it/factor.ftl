@@ -49,6 +49,7 @@ factor-passkey-known = Ha già aggiunto questa passkey.
 factor-passkey-too-many = Ha raggiunto il numero massimo di passkey. Ne rimuova prima una.
 factor-passkey-bad-label = Il nome della passkey è troppo lungo o contiene caratteri non visualizzabili.
 
+factor-trust-hint = Solo su un dispositivo personale. Non ha effetto se usa un codice di recupero.
 factor-trust = { $days ->
     [one] Considera attendibile questo browser per { $days } giorno
    *[other] Considera attendibile questo browser per { $days } giorni
@@ -76,6 +77,8 @@ factor-recovery-text = Se perde il dispositivo, ciascuno di questi codici lo sos
 factor-recovery-saved = Li ho salvati
 factor-recovery-download = Scarica
 factor-add-repeated = Il modulo è scaduto o è già stato inviato. Controlli qui sotto i Suoi secondi fattori. Se non ha salvato i codici di recupero, ne crei di nuovi.
+factor-already-added-title = Ha già aggiunto un secondo fattore
+factor-already-added-text = I codici di recupero vengono mostrati una sola volta. Se non li ha salvati, completi l’accesso e ne crei di nuovi nella sezione Sicurezza del Suo account.
 factor-recovery-file = Codici di recupero di { $user }, scaricati il { $day }. Ogni codice vale una sola volta.
 factor-recovery-code = Codice di recupero
 factor-recovery-submit = Usa il codice di recupero
