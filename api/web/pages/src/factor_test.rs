@@ -103,7 +103,9 @@ async fn authenticator_app_is_added_required_and_removed() {
     let confirmation = new_browser
         .submit_form_to("/account/security", &new_browser.get("/account/security").await, "/account/factors", &[])
         .await;
-    assert!(confirmation.contains_text("Remove this second factor?"));
+    assert!(
+        confirmation.contains_text("Remove this second factor?") && confirmation.contains_text("Authenticator app")
+    );
     assert!(
         new_browser
             .get(new_browser.submit_form("", &confirmation, &[]).await.location())

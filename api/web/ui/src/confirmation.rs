@@ -15,11 +15,21 @@ use crate::layout::PageLayout;
 use crate::menu::MenuSection;
 use crate::{long_text, page};
 
+/// The item that an action applies to, as its list shows it.
+pub struct ConfirmationItem {
+    /// The item's name.
+    pub label: String,
+    /// The details that distinguish it from items with the same name.
+    pub details: Vec<String>,
+}
+
 /// The content of a confirmation page.
 #[derive(Default)]
 pub struct ConfirmationPrompt {
     /// The heading, such as "Suspend 12 people?".
     pub title: String,
+    /// The affected item, if the heading does not name it.
+    pub item: Option<ConfirmationItem>,
     /// The paragraphs that describe what will happen.
     pub text: Vec<Safe<String>>,
     /// A rendered [Markdown](crate::markdown) document to show after the paragraphs.

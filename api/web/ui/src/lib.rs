@@ -44,6 +44,7 @@ pub mod pagination;
 pub mod picker;
 mod preserved_form;
 pub mod profile_inputs;
+pub mod recovery_codes;
 pub mod scopes;
 pub mod static_files;
 pub mod support;

@@ -9,10 +9,7 @@ use woad_identity::RecordKey as _;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::lifecycle::aup;
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::{support, time_format};
-
-/// A user with a second factor is warned if they have fewer recovery codes than this.
-const MIN_RECOVERY_CODES: usize = 3;
+use woad_ui::{recovery_codes, support, time_format};
 
 /// A pending task, with a link to complete it.
 pub(super) struct UserTask {
@@ -68,7 +65,7 @@ pub(super) fn list(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
     }
     tasks.extend(expiring_memberships_task(request, reader, notice_horizon_ms)?);
     let factors = reader.factors(request.user_id())?;
-    if !factors.is_empty() && factors.recovery_codes.len() < MIN_RECOVERY_CODES {
+    if recovery_codes::is_running_low(&factors) {
         let title = lang.with("factor-recovery-left", "count", factors.recovery_codes.len());
         let message = lang.text("home-recovery-text");
         tasks.push(UserTask::new(title, message, "/account/security", lang.text("home-recovery-go")));

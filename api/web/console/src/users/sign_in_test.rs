@@ -77,6 +77,7 @@ async fn administrator_removes_a_trusted_device_and_a_reader_cannot() {
     let page = ada.get(&user_url(MIRA)).await;
     assert!(page.contains_text("Trusted device until") && page.contains_text("192.0.2.7"), "{}", page.text);
     let prompt = press(&ada, &page, "Stop trusting Unknown browser").await;
+    assert!(prompt.contains_text("Unknown browser") && prompt.contains_text("192.0.2.7"), "{}", prompt.text);
     let page = follow_redirect(&ada, &ada.submit_form(&user_url(MIRA), &prompt, &[]).await).await;
     assert!(page.contains_text("The device is no longer trusted.") && !page.contains_text("192.0.2.7"));
 }
@@ -136,4 +137,19 @@ async fn linked_account_needs_an_identity_source_and_renews_an_expired_confirmat
     assert!(ada.get(&user_url(id)).await.contains_text("Kai can sign in</h2>"));
     fixture.set_source_login_validity(1);
     assert!(ada.get(&user_url(id)).await.contains_text("Kai can sign in, but only through their identity source"));
+}
+
+#[tokio::test]
+async fn confirmation_names_only_the_item_that_is_removed() {
+    let fixture = ConsoleFixture::new();
+    let roles = [(Role::Reader, "Reader"), (Role::Auditor, "Auditor")];
+    for (role, _) in roles {
+        fixture.run_operation(|tx| admin_role::grant(tx, &vo(), role, RoleHolder::User(MIRA), None, &Caller::system()));
+    }
+    let ada = fixture.browser("ada");
+    let page = ada.get(&user_url(MIRA)).await;
+    for (_, label) in roles {
+        let prompt = press(&ada, &page, &format!("Revoke: {label}")).await;
+        assert!(roles.iter().all(|(_, other)| prompt.contains_text(other) == (*other == label)), "{}", prompt.text);
+    }
 }

@@ -5,12 +5,14 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_identity::access::Permission;
 use woad_identity::authentication::factor::{self, ChangeFactorError, FactorSelector, UserFactors};
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::confirmation::{ConfirmationItem, ConfirmationPrompt};
 use woad_ui::flash::FlashMessage;
 use woad_ui::login_redirect::REAUTHENTICATION_URL;
 use woad_ui::menu::MenuSection;
+use woad_ui::recovery_codes;
 
 use super::pending_sign_in::reload_realm;
 use super::step_up;
@@ -28,6 +30,7 @@ const APP: &str = "app";
 pub(crate) struct FactorsView {
     pub(crate) rows: Vec<FactorRow>,
     pub(crate) recovery_code_count: usize,
+    pub(crate) has_few_recovery_codes: bool,
 }
 
 /// One second factor in the list.
@@ -63,7 +66,11 @@ impl FactorsView {
                 passkey.used_ms,
             )
         });
-        Self { rows: app.chain(passkeys).collect(), recovery_code_count: factors.recovery_codes.len() }
+        Self {
+            rows: app.chain(passkeys).collect(),
+            recovery_code_count: factors.recovery_codes.len(),
+            has_few_recovery_codes: recovery_codes::is_running_low(factors),
+        }
     }
 }
 
@@ -74,6 +81,7 @@ pub(super) async fn require_confirmation(
     action: &str,
     [title_key, description_key, submit_key]: [&str; 3],
     field: (&str, &str),
+    item: Option<ConfirmationItem>,
 ) -> Result<(), PageError> {
     if request.has_confirmed(action) && !request.is_redisplay() {
         return Ok(());
@@ -81,6 +89,7 @@ pub(super) async fn require_confirmation(
     let lang = request.lang();
     let prompt = ConfirmationPrompt {
         title: lang.text(title_key),
+        item,
         text: vec![plain(&lang.text(description_key))],
         submit: lang.text(submit_key),
         action: action.to_owned(),
@@ -116,12 +125,24 @@ pub(super) async fn handle_rejection(
     }
 }
 
+/// Describes one of the user's factors, if it exists.
+async fn describe_factor(request: &AuthenticatedRequest, id: &str) -> Result<Option<ConfirmationItem>, PageError> {
+    let (lang, user) = (request.lang(), request.user_id());
+    let factors =
+        request.read(|view| request.authorize_read(view, Permission::ManageSessions(user))?.factors(user)).await?;
+    Ok(FactorsView::new(lang, &factors).rows.into_iter().find(|row| row.id == id).map(|row| ConfirmationItem {
+        label: if row.name.is_empty() { row.kind } else { row.name },
+        details: vec![format!("{} {}", lang.text("trusted-added"), row.created_at.text)],
+    }))
+}
+
 /// Handles `POST /account/factors/remove`.
 pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let messages = ["factor-remove-title", "factor-remove-text", "account-identity-remove"];
     let factor_id = request.form().get(FACTOR_FIELD).unwrap_or_default();
-    require_confirmation(&request, "/account/factors/remove", messages, (FACTOR_FIELD, factor_id)).await?;
+    let item = describe_factor(&request, factor_id).await?;
+    require_confirmation(&request, "/account/factors/remove", messages, (FACTOR_FIELD, factor_id), item).await?;
     let selector = match factor_id {
         APP => FactorSelector::App,
         id => FactorSelector::Passkey(BASE64_URL_SAFE_NO_PAD.decode(id).unwrap_or_default()),

@@ -79,7 +79,7 @@ pub(crate) async fn renew_recovery_codes(services: Services, call: PageCall) -> 
     let request = AuthenticatedRequest::for_form(services, call).await?;
     let messages = ["factor-renew-title", "factor-renew-text", "factor-renew"];
     let fingerprint = request.read(|view| read_fingerprint(&request, view)).await?;
-    require_confirmation(&request, "/account/recovery-codes", messages, (REPLACED_FIELD, &fingerprint)).await?;
+    require_confirmation(&request, "/account/recovery-codes", messages, (REPLACED_FIELD, &fingerprint), None).await?;
     let codes = RecoveryCodes::from_random(&request.page.random()?);
     let result = request.transact(|tx| {
         let current = read_fingerprint(&request, tx)?;

@@ -15,7 +15,7 @@ use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
 
 use super::action::UserAction;
-use super::{href, user_label};
+use super::{href, removed_item, user_label};
 use crate::references::DeletionNotice;
 use crate::users::{group_input, role_labels};
 
@@ -251,8 +251,10 @@ pub(super) async fn build(
             || action_inputs.iter().any(|input| input.id == name)
     };
     let fields = request.form().parameters().iter().filter(|(name, _)| !is_typed(name)).cloned().collect();
+    let item = request.read(|view| removed_item::find(request, view, user, action)).await?;
     Ok(Some(ConfirmationPrompt {
         title: lang.with(title, "name", user_label(user)),
+        item,
         text: effect.into_iter().chain(lines).chain(referrers).map(|message| plain(&message)).collect(),
         submit: lang.text(submit),
         is_destructive: action.is_destructive(),

@@ -14,6 +14,7 @@ mod linked_credentials;
 mod outcome;
 mod password_link;
 pub(crate) mod recent_sign_ins;
+mod removed_item;
 mod reset_mfa;
 mod revoke_consent;
 mod revoke_sessions;
