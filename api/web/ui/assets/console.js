@@ -43,6 +43,14 @@ for (const button of navigator.clipboard ? document.querySelectorAll('button[dat
   });
 }
 
+// Keeps a document that is too long in its field, where it can be shortened. Without this script, the server rejects it.
+for (const field of document.querySelectorAll('textarea[data-max-bytes]')) {
+  field.addEventListener('input', () => {
+    const bytes = new TextEncoder().encode(field.value.trim()).length;
+    field.setCustomValidity(bytes > Number(field.dataset.maxBytes) ? field.dataset.tooLong : '');
+  });
+}
+
 // Shows a picker's matches as the user types. Without this script, each of the picker's buttons reloads the form.
 for (const picker of document.querySelectorAll('[data-picker]')) {
   const input = picker.querySelector('input[type=text]');

@@ -59,7 +59,7 @@ fn matches_original(original: &str, value: &str) -> bool {
 }
 
 /// Trims the text and normalizes line endings, which browsers submit as CRLF.
-fn normalize(text: &str) -> String {
+pub(crate) fn normalize(text: &str) -> String {
     trim(text).replace("\r\n", "\n")
 }
 

@@ -49,6 +49,9 @@ pub struct FormInput {
     pub hint: String,
     /// The maximum length, in characters.
     pub max_length: usize,
+    /// The size limit that the server enforces for a document. The script checks it before the form is submitted, so that
+    /// the user can still shorten the text.
+    pub max_bytes: Option<usize>,
     /// Whether the field is required.
     pub required: bool,
     /// The stored value when the form was opened, so that submitting it changes only the fields that were edited. See
@@ -70,6 +73,7 @@ impl FormInput {
             value: String::new(),
             hint: String::new(),
             max_length: 256,
+            max_bytes: None,
             required: true,
             original_value: None,
             compressed_value: None,
@@ -134,6 +138,12 @@ impl FormInput {
             _ if self.autocomplete == "new-password" => "password",
             _ => "text",
         }
+    }
+
+    /// Turns the field into a text area for a document of at most this size.
+    #[must_use]
+    pub fn into_document(self, max_bytes: usize) -> Self {
+        Self { kind: InputKind::TextArea, max_length: max_bytes, max_bytes: Some(max_bytes), ..self }
     }
 
     /// Turns the field into a date field.

@@ -14,6 +14,7 @@ use flate2::bufread::{ZlibDecoder, ZlibEncoder};
 use woad_http::Form;
 use woad_http::limits::MAX_UPLOAD_BYTES;
 
+use crate::field_change::normalize;
 use crate::html::escape_text;
 use crate::i18n::Lang;
 use crate::input::{FormInput, InputKind};
@@ -142,8 +143,18 @@ impl FormInput {
         self.compressed_value.as_ref().map_or_else(|| escape_text(&self.value).len(), String::len)
     }
 
+    /// Returns a document's size limit, and the message for a text that exceeds it.
+    #[must_use]
+    pub fn size_limit(&self, lang: Lang) -> Option<(usize, String)> {
+        self.max_bytes.map(|limit| (limit, lang.with("common-text-limit", "size", limit / 1024)))
+    }
+
     fn compress_text(&mut self, lang: Lang) {
-        if let Some(compressed) = compress(&self.value).filter(|_| self.compressed_value.is_none()) {
+        // Behind a placeholder, such a text could be neither saved nor shortened.
+        if let Some(limit) = self.max_bytes.filter(|limit| normalize(&self.value).len() > *limit) {
+            self.discard_text(lang);
+            self.hint = lang.with("common-long-text-shorten", "size", limit / 1024);
+        } else if let Some(compressed) = compress(&self.value).filter(|_| self.compressed_value.is_none()) {
             let label = lang.with("common-long-text", "size", self.value.len().div_ceil(1024));
             self.value = format!("[{PLACEHOLDER} {label}]");
             self.hint = lang.text("common-long-text-hint");

@@ -26,10 +26,8 @@ fn stored_inputs(lang: Lang, aup: Option<&AcceptableUsePolicy>) -> [FormInput; 3
     let days = if days == 0 { String::new() } else { days.to_string() };
     [
         FormInput {
-            kind: InputKind::TextArea,
             hint: lang.text("settings-aup-text-hint"),
-            max_length: 48 * 1024,
-            ..FormInput::from_stored(TEXT, lang.text("settings-aup-text"), text)
+            ..FormInput::from_stored(TEXT, lang.text("settings-aup-text"), text).into_document(48 * 1024)
         },
         FormInput {
             kind: InputKind::SingleLine("url"),

@@ -20,7 +20,7 @@ use woad_ui::form_errors::FormErrors;
 use woad_ui::form_fields::{ACTION_FIELD, CONFIRMATION_FIELD};
 use woad_ui::html::plain;
 use woad_ui::i18n::Lang;
-use woad_ui::input::{FormInput, InputKind};
+use woad_ui::input::FormInput;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::page;
@@ -111,11 +111,10 @@ async fn render(
     }
     let ResolvedTemplate { kind, language, is_custom: customised, source } = text;
     let input = FormInput {
-        kind: InputKind::TextArea,
-        max_length: MAX_SOURCE_BYTES,
         hint: lang.text("settings-email-text-hint"),
         required: true,
         ..FormInput::from_stored(TEXT, lang.text("settings-email-text"), source.trim_end())
+            .into_document(MAX_SOURCE_BYTES)
     };
     let language_tab = |tag: String| {
         let name = Lang::ALL

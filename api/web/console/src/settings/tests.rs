@@ -349,3 +349,14 @@ async fn longest_aup_is_edited_on_pages_below_100_kib() {
     browser.submit_form(path, &conflict, &[("lines-text", &edited), ("renewal", "stay")]).await;
     assert!(stored_text().contains("il la"));
 }
+
+#[tokio::test]
+async fn aup_over_the_limit_must_be_shortened_and_gets_no_placeholder() {
+    let fixture = ConsoleFixture::new();
+    for (bytes, is_shown) in [(50_000, true), (100_000, false)] {
+        let text = "a".repeat(bytes);
+        let page = fixture.browser("ada").open_and_submit("/settings/rules", &[("lines-text", &text)]).await;
+        assert!(page.status == 400 && page.contains_text("longer than 48 KiB") && !page.contains_text("woad:text"));
+        assert_eq!((page.text.contains(&text), page.contains_text("paste it again")), (is_shown, !is_shown));
+    }
+}

@@ -76,13 +76,10 @@ pub(super) async fn render(
         signed_in_user_id: request.user_id().to_string(),
         limit: format_limit(lang, "import-limit"),
         list_input: FormInput {
-            kind: InputKind::TextArea,
             value: if list.len() <= MAX_BYTES { list.to_owned() } else { String::new() },
             hint: lang.text("import-paste-hint"),
             required: false,
-            // Browsers truncate pasted text silently, so a truncated list must exceed the limit.
-            max_length: 2 * MAX_BYTES,
-            ..FormInput::single_line(TEXT_FIELD, lang.text("import-paste"), "off")
+            ..FormInput::single_line(TEXT_FIELD, lang.text("import-paste"), "off").into_document(MAX_BYTES)
         },
         dates_input: FormInput {
             kind: InputKind::Select(orders.into()),
