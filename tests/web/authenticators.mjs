@@ -2,6 +2,9 @@
 
 import { createHmac } from 'node:crypto';
 
+/** Returns the key for an authenticator app in a page's text. */
+export const findAppKey = (text) => text.match(/(?:[A-Z2-7]{4} ){7,}[A-Z2-7]{4}/)[0];
+
 /** Returns the TOTP code for this key, the given number of time steps from now. */
 export function code(key, steps) {
   const bits = [...key.replaceAll(' ', '')].map((c) => 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567'.indexOf(c).toString(2).padStart(5, '0'));

@@ -93,6 +93,7 @@ await open(asked.password_link);
 await keys.type('New password', asked.password);
 await keys.type('New password, again', asked.password);
 await keys.enter();
+await keys.says('Your password is set.');
 await keys.says('Confirm that it is you');
 
 // An authenticator that cannot verify its user returns no credential.

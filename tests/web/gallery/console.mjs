@@ -2,8 +2,9 @@
 
 import { join } from 'node:path';
 
+import { code, findAppKey } from '../authenticators.mjs';
 import { asked, ensure } from '../conversation.mjs';
-import { signIn } from '../mouse.mjs';
+import { signIn, visit } from '../mouse.mjs';
 import { attempt } from '../page_checks.mjs';
 
 /** Links that lead to a file or to another page. */
@@ -139,6 +140,13 @@ async function requiredField() {
   await push('Undo');
 }
 
+async function requireFactorOfGroup() {
+  const { follow, pick, push } = await administratorAt('/settings');
+  await follow('Multi-factor authentication');
+  await pick('Also require MFA', 'array/analysis');
+  await push('Save');
+}
+
 async function requiredSignature() {
   const { push, tick, type } = await administratorAt('/settings/rules');
   await type({ 'Policy text': '# Fieldwork\n1. Leave the fish **where they are**.\n2. Report incidents at https://help.example/.' });
@@ -150,6 +158,20 @@ async function requiredSignature() {
   await look('login-policy');
 }
 
+/** A password link leads to the second factor and the policy that the previous steps require. */
+async function stepsAfterPasswordLink() {
+  const { page, look, push, says, text, type } = await visit(asked.link);
+  await type({ 'New password': asked.password, 'New password, again': asked.password });
+  await push('Set password');
+  await says('Your password is set.');
+  await look('login-step-after-link');
+  await type({ 'Six-digit code': code(findAppKey(await text()), 0) });
+  await push('Add the app');
+  await page.reload();
+  await says('Recovery codes are shown only once.');
+  await look('recovery-codes-reloaded');
+}
+
 export const CONSOLE_STEPS = [userActions, userImport, groupActions, applicationActions, otherPages, expiredSession];
 /** These steps interrupt the sign-in of all users, so they run last. */
-export const REQUIRED_ACTION_STEPS = [requiredField, requiredSignature];
+export const REQUIRED_ACTION_STEPS = [requiredField, requireFactorOfGroup, requiredSignature, stepsAfterPasswordLink];

@@ -1,6 +1,6 @@
 // Tasks about passwords, email addresses, second factors and the acceptable use policy.
 
-import { code, virtualAuthenticator, withholdPasskeySuggestions } from '../authenticators.mjs';
+import { code, findAppKey, virtualAuthenticator, withholdPasskeySuggestions } from '../authenticators.mjs';
 import { ensure } from '../conversation.mjs';
 import { signIn, visit } from '../mouse.mjs';
 import { emailedLink } from './effects.mjs';
@@ -12,13 +12,25 @@ async function returnToSignIn(user) {
   user.resetClicks();
 }
 
-/** Adds an authenticator app with the key that the page shows, and returns the key. */
+/** Adds an authenticator app with the key that the page shows, and returns the key and the recovery codes. */
 async function enrolApp(user) {
-  const [key] = (await user.text()).match(/(?:[A-Z2-7]{4} ){7,}[A-Z2-7]{4}/);
+  const key = findAppKey(await user.text());
   await user.type({ 'Six-digit code': code(key, 0) });
   await user.push('Add the app');
+  const recoveryCodes = await user.page.locator('#codes code').allInnerTexts();
   await user.follow('I have saved them');
-  return key;
+  return { key, recoveryCodes };
+}
+
+/** Signs in once with each code. */
+async function useRecoveryCodes(user, name, recoveryCodes) {
+  for (const recoveryCode of recoveryCodes) {
+    await returnToSignIn(user);
+    await user.enterPassword(name);
+    await user.unfold('Lost your device?');
+    await user.type({ 'Recovery code': recoveryCode });
+    await user.push('Use the recovery code');
+  }
 }
 
 export async function resetPassword() {
@@ -84,7 +96,7 @@ export async function addAndUseApp() {
   const ben = await signIn('ben');
   await ben.menu('Security');
   await ben.follow('Add a second factor');
-  const key = await enrolApp(ben);
+  const { key, recoveryCodes } = await enrolApp(ben);
   ben.report('Add an authenticator app, and save the recovery codes');
 
   await returnToSignIn(ben);
@@ -98,6 +110,22 @@ export async function addAndUseApp() {
   await ben.follow(/Trusted devices/);
   await ben.says('This browser');
   await ben.look('trusted-devices');
+
+  await useRecoveryCodes(ben, 'ben', recoveryCodes.slice(2));
+  await ben.says('2 recovery codes are left');
+  await ben.look('home-few-recovery-codes');
+  await ben.menu('Security');
+  await ben.look('security-few-recovery-codes');
+  await ben.push(/^Remove/);
+  await ben.look('second-factor-removal');
+
+  await admin.menu('Users');
+  await admin.follow(/^Ben /);
+  await admin.look('user-with-trusted-device');
+  await admin.push(/^Stop trusting/);
+  await admin.look('trusted-device-removal');
+  await admin.push('Remove');
+  await admin.says('no longer trusted');
 }
 
 export async function requireFactorOfGroup() {
@@ -118,6 +146,9 @@ export async function requireFactorOfGroup() {
 
 export async function signPolicy() {
   const admin = await administer('Settings', 'Acceptable use policy');
+  await admin.type({ 'Policy text': 'Protégez vos identifiants.\n'.repeat(1_800) });
+  const message = await admin.field('Policy text').evaluate((field) => field.validationMessage);
+  ensure(message.includes('48 KiB'), 'the browser would submit a text with too many bytes');
   await admin.type({ 'Policy text': '# Scope\nUse the services **for research only**.\n\n# Rules\n1. Protect your credentials.\n2. Report incidents.' });
   await admin.push('Save');
   await admin.look('policy-confirmation');
