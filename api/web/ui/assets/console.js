@@ -45,10 +45,12 @@ for (const button of navigator.clipboard ? document.querySelectorAll('button[dat
 
 // Keeps a document that is too long in its field, where it can be shortened. Without this script, the server rejects it.
 for (const field of document.querySelectorAll('textarea[data-max-bytes]')) {
-  field.addEventListener('input', () => {
-    const bytes = new TextEncoder().encode(field.value.trim()).length;
+  const validate = () => {
+    const bytes = new TextEncoder().encode(field.value).length;
     field.setCustomValidity(bytes > Number(field.dataset.maxBytes) ? field.dataset.tooLong : '');
-  });
+  };
+  field.addEventListener('input', validate);
+  validate();
 }
 
 // Shows a picker's matches as the user types. Without this script, each of the picker's buttons reloads the form.

@@ -1,7 +1,9 @@
 //! The form for the acceptable use policy, and its conversion to a patch.
 
 use woad_http::Form;
-use woad_identity::lifecycle::aup::{AcceptableUsePolicy, AupError, AupPatch, InvalidAupError, SignatureRenewal};
+use woad_identity::lifecycle::aup::{
+    AcceptableUsePolicy, AupError, AupPatch, InvalidAupError, MAX_TEXT_BYTES, SignatureRenewal,
+};
 use woad_identity::text::trim;
 use woad_ui::expiry_date::parse_end_of_day;
 use woad_ui::field_change::FieldChange;
@@ -27,7 +29,7 @@ fn stored_inputs(lang: Lang, aup: Option<&AcceptableUsePolicy>) -> [FormInput; 3
     [
         FormInput {
             hint: lang.text("settings-aup-text-hint"),
-            ..FormInput::from_stored(TEXT, lang.text("settings-aup-text"), text).into_document(48 * 1024)
+            ..FormInput::from_stored(TEXT, lang.text("settings-aup-text"), text).into_document(MAX_TEXT_BYTES)
         },
         FormInput {
             kind: InputKind::SingleLine("url"),

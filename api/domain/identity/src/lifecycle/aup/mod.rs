@@ -22,7 +22,7 @@ mod tests;
 use raft_store_core::{AbortError, Read, Table as _};
 
 pub use import::import;
-pub use patch::{AupPatch, InvalidAupError, SignatureRenewal};
+pub use patch::{AupPatch, InvalidAupError, MAX_TEXT_BYTES, SignatureRenewal};
 pub use record::{AupDocument, AupDocuments, AupReminders, ReminderProgress};
 pub use remove::remove;
 pub use set::{AupError, plan, set};

@@ -9,7 +9,7 @@ use crate::text;
 use crate::users::user::is_web_url;
 
 /// Maximum size of the AUP's text, which is read for every page that shows it.
-const MAX_TEXT_BYTES: usize = 48 * 1024;
+pub const MAX_TEXT_BYTES: usize = 48 * 1024;
 /// Maximum length of the description, as in INDIGO IAM.
 const MAX_DESCRIPTION_CHARS: usize = 128;
 /// Maximum number of reminders before a signature expires. Users would ignore more.

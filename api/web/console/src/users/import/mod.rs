@@ -49,7 +49,8 @@ pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Respo
     let upload = call.files.into_iter().find(|(name, content)| name == FILE_FIELD && !content.is_empty());
     let field = if upload.is_some() { FILE_FIELD } else { TEXT_FIELD };
     let file = upload.map(|(_, content)| content.to_vec()).or_else(|| preview::submitted_list(request.form()));
-    let pasted = request.form().get(TEXT_FIELD).unwrap_or_default();
+    // Browsers submit each line break as two bytes, of which only one counts towards the limit.
+    let pasted = &Zeroizing::new(request.form().get(TEXT_FIELD).unwrap_or_default().replace("\r\n", "\n"));
     let (list, rows) = match read_list(&request, file.as_deref(), pasted) {
         Ok(parsed) => parsed,
         Err(message) => return form::render(&request, pasted, FormErrors::single(field, message)).await,
