@@ -4,6 +4,8 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
 use serde::{Serialize, Serializer};
 use serde_json::{Map, Value};
 use woad_text_file::Utf8Reader;
@@ -40,6 +42,13 @@ pub(crate) fn read_bytes(path: &Path, limit: u64) -> Result<Vec<u8>, CliError> {
         return Err(file_error(io::Error::other(format!("is larger than {} KiB", limit / 1024))));
     }
     Ok(bytes)
+}
+
+/// Reads a logo and encodes it in Base64.
+pub(crate) fn read_logo(path: &Path) -> Result<String, CliError> {
+    /// The limit that nodes enforce.
+    const MAX_BYTES: u64 = 64 * 1024;
+    Ok(BASE64_STANDARD.encode(read_bytes(path, MAX_BYTES)?))
 }
 
 /// Reads a text file, which may contain a secret. `-` is standard input.

@@ -3,12 +3,12 @@
 
 import { done } from './conversation.mjs';
 import { ACCOUNT_STEPS } from './gallery/account.mjs';
-import { CONSOLE_STEPS, REQUIRED_ACTION_STEPS, lookAtLinkedPages } from './gallery/console.mjs';
+import { CONSOLE_STEPS, REQUIRED_ACTION_STEPS, lookAtLinkedPages, uploadApplicationLogo } from './gallery/console.mjs';
 import { SIGN_IN_STEPS } from './gallery/sign_in.mjs';
 import { attempt, closed, deleteScreenshots } from './page_checks.mjs';
 
 deleteScreenshots();
-for (const step of [lookAtLinkedPages, ...SIGN_IN_STEPS, ...ACCOUNT_STEPS, ...CONSOLE_STEPS, ...REQUIRED_ACTION_STEPS]) {
+for (const step of [uploadApplicationLogo, lookAtLinkedPages, ...SIGN_IN_STEPS, ...ACCOUNT_STEPS, ...CONSOLE_STEPS, ...REQUIRED_ACTION_STEPS]) {
   await attempt(step.name, step);
 }
 

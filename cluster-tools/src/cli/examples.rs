@@ -69,6 +69,8 @@ pub(super) const EXAMPLES: &[&str] = &[
     "woadctl client rotate-secret job --revoke-tokens",
     "woadctl client rotate-secret job --keep-old 7d",
     "woadctl client revoke-old-secret job",
+    "woadctl client logo set wiki --file wiki.png",
+    "woadctl client logo remove wiki",
     "woadctl claim set department --client wiki --expression attributes.department",
     "woadctl claim set app_roles --scope profile --expression roles --type list --destination userinfo",
     "woadctl claim list --client wiki",

@@ -2,8 +2,6 @@
 
 use std::path::{Path, PathBuf};
 
-use base64::Engine as _;
-use base64::prelude::BASE64_STANDARD;
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use woad_admin_api::group;
@@ -19,9 +17,6 @@ use crate::error::CliError;
 use crate::input;
 use crate::output::print_note;
 use crate::table::{array_field, extract_rows, format_cell, render_columns, render_key_values};
-
-/// The maximum number of bytes read from a logo. The node enforces and reports its own limit.
-const MAX_LOGO_BYTES: u64 = 512 * 1024;
 
 #[derive(Subcommand)]
 pub(crate) enum OrganisationCommand {
@@ -135,7 +130,7 @@ impl OrganisationArgs {
 
 /// Reads a logo as Base64. Without one, the node keeps the stored logo.
 fn read_logo(path: Option<&Path>) -> Result<Option<String>, CliError> {
-    path.map(|path| input::read_bytes(path, MAX_LOGO_BYTES).map(|png| BASE64_STANDARD.encode(png))).transpose()
+    path.map(input::read_logo).transpose()
 }
 
 async fn create_or_replace(operator: &OperatorContext, args: CreateOrganisationArgs) -> Result<(), CliError> {

@@ -2,8 +2,6 @@
 
 use std::path::PathBuf;
 
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
 use clap::{Args, Subcommand};
 use serde_json::Value;
 use woad_admin_api::JsonObject;
@@ -20,10 +18,6 @@ use crate::error::CliError;
 use crate::input;
 use crate::output::print_note;
 use crate::table::{array_field, extract_rows, format_cell, render_columns, render_key_values};
-
-/// The maximum size of a logo file that `woadctl` reads. It exceeds the node's limit, so the node reports an oversized
-/// logo.
-const MAX_LOGO_BYTES: u64 = 512 * 1024;
 
 #[derive(Subcommand)]
 pub(crate) enum RealmCommand {
@@ -135,7 +129,7 @@ async fn create(operator: &OperatorContext, args: CreateRealmArgs) -> Result<(),
 
 async fn update(operator: &OperatorContext, args: UpdateRealmArgs) -> Result<(), CliError> {
     let logo_png = match &args.logo_file {
-        Some(path) => Some(STANDARD.encode(input::read_bytes(path, MAX_LOGO_BYTES)?)),
+        Some(path) => Some(input::read_logo(path)?),
         None => args.no_logo.then(String::new),
     };
     let affects_signing = ALGORITHM_SETTINGS.iter().any(|name| args.settings.values.contains_key(*name));

@@ -120,6 +120,14 @@ fields! {
     }
 }
 
+/// A client's new logo.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SetLogoRequest {
+    /// A PNG file of at most 64 KiB, in Base64.
+    pub logo_png: String,
+}
+
 endpoints! {
     /// Create a client. Its secret is shown only once.
     CREATE: Post "/v1/realms/{realm}/clients" [Required CreateClientRequest];
@@ -139,4 +147,8 @@ endpoints! {
     ROTATE_SECRET: Post "/v1/realms/{realm}/clients/{client}/rotate-secret" [Optional RotateSecretRequest];
     /// Revoke the old secret that a rotation has kept.
     REVOKE_OLD_SECRET: Post "/v1/realms/{realm}/clients/{client}/revoke-old-secret";
+    /// Set the logo that pages show beside a client's name.
+    SET_LOGO: Put "/v1/realms/{realm}/clients/{client}/logo" [Required SetLogoRequest];
+    /// Remove a client's logo.
+    REMOVE_LOGO: Delete "/v1/realms/{realm}/clients/{client}/logo";
 }

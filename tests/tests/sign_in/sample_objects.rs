@@ -13,6 +13,7 @@ const COMMANDS: &str = "\
     user attribute set mira|office=B12*
     group update river/fish --description|Fish counts*
     client update portal --name|Data portal*|--description|Measurements and maps*
+    client logo set portal --file|LOGO_FILE
     app-role create portal/editor --description|Corrects measurements*
     app-role grant portal/editor --user mira
     scope create river.write --description|record measurements*
@@ -33,7 +34,8 @@ pub(crate) fn add_sample_objects(cluster: &Cluster, realm: &Realm, suffix: &str)
         .replace("ADDRESS", &free_address()?.to_string())
         .replace("PORT", &free_address()?.port().to_string())
         .replace("NEXT_MONTH", &next_month.to_string())
-        .replace('*', suffix);
+        .replace('*', suffix)
+        .replace("LOGO_FILE", concat!(env!("CARGO_MANIFEST_DIR"), "/web/application_logo.png"));
     for line in commands.lines() {
         let mut parts = line.split('|');
         let words = parts.next().unwrap_or_default().split_whitespace();

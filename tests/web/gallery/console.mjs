@@ -1,6 +1,7 @@
 // The console: every page that a link leads to, and the pages that follow a form.
 
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 
 import { code, findAppKey } from '../authenticators.mjs';
 import { asked, ensure } from '../conversation.mjs';
@@ -108,6 +109,17 @@ async function applicationActions() {
   await admin.look('console-new-secret');
   await admin.open('/applications/portal/credentials', 'console-secret-rotation');
   await admin.open('/applications/portal/roles', 'console-application-with-roles');
+}
+
+/** Runs first, so that the other pages show the logo. */
+export async function uploadApplicationLogo() {
+  const { field, page, push, says } = await administratorAt(`/applications/${asked.reader.id}/settings`);
+  await field('Image file').setInputFiles({ name: 'photo.png', mimeType: 'image/png', buffer: Buffer.alloc(300_000) });
+  ensure((await field('Image file').evaluate((input) => input.validationMessage)).includes('64 KiB'), 'a large file would be submitted');
+  await field('Image file').setInputFiles(fileURLToPath(new URL('../application_logo.png', import.meta.url)));
+  await push('Upload logo');
+  await says('The logo was saved.');
+  ensure(await page.locator('.page-header img').evaluate((image) => image.naturalWidth > 0), 'the logo is not shown');
 }
 
 async function otherPages() {

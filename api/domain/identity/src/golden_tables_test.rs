@@ -161,6 +161,14 @@ fn client_uses_and_deletion_requests() {
 }
 
 #[test]
+fn client_logos() {
+    let mut lines = String::new();
+    record!(lines, client::ClientLogos, (vo(), id("wiki")), { png: vec![1] });
+    record!(lines, client::Clients, (vo(), id("wiki")), { logo_hash: Some(text("h")), ..Default::default() });
+    compare("tables-client-logos.txt", &lines);
+}
+
+#[test]
 fn tags_of_incarnations() {
     let mut lines = String::new();
     record!(lines, restore::IncarnationTags, 2, { prefix: vec![1, 2, 3, 4] });

@@ -242,6 +242,7 @@ tables! {
     202 REJECTED_EVENTS: delivery_log::RejectedEvents => Retained, [RollBack], Omit, Unrelated;
     203 CLAIM_SETS: custom_claim::ClaimSets => NoUsers, [List(clients::compare_claim_set)], Omit, Unrelated;
     204 WORKLOAD_ISSUERS: workload::WorkloadIssuers => NoUsers, [List(clients::compare_workload_issuer)], Omit, Unrelated;
+    205 CLIENT_LOGOS: client::ClientLogos => NoUsers, [RollBack], Omit, Unrelated;
     320 CLIENT_USES: client_use::ClientUses => Purged(1, client_use::purge), [RollBack], Omit, OmittedForUsers;
     321 DELETION_REQUESTS: deletion_request::DeletionRequests => Purged(1, deletion_request::purge),
         [KeepLatestBy(keep_latest::copy_deletion_requests)], Omit, OmittedForUsers;

@@ -25,6 +25,7 @@ mod call;
 mod claims;
 #[cfg(test)]
 mod client_documents_test;
+mod client_logo;
 mod client_secrets;
 mod clients;
 mod cluster;
@@ -222,6 +223,8 @@ fn add_realm_operations(operations: OperationRegistry) -> OperationRegistry {
         .with_permission(ManageClients, client::DISABLE, clients::disable)
         .with_permission(ManageClients, client::ROTATE_SECRET, client_secrets::rotate)
         .with_permission(ManageClients, client::REVOKE_OLD_SECRET, client_secrets::revoke_old)
+        .with_permission(ManageClients, client::SET_LOGO, client_logo::set)
+        .with_permission(ManageClients, client::REMOVE_LOGO, client_logo::remove)
         .with_permission(ReadClients, claim::LIST, claims::list)
         .with_permission(Administer, claim::SET_FOR_CLIENT, claims::set_for_client)
         .with_permission(Administer, claim::DELETE_FOR_CLIENT, claims::delete_for_client)

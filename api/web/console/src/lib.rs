@@ -13,6 +13,7 @@ mod event_subscriptions;
 mod groups;
 mod home;
 mod identity_sources;
+mod logo_form;
 mod organisations;
 mod own_clients;
 mod panel;

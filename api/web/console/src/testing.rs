@@ -4,12 +4,15 @@ use std::ops::Deref;
 use std::sync::Arc;
 
 use axum::Router;
+use axum::body::Body;
+use http::Request;
+use http::header::{CONTENT_TYPE, COOKIE, HOST};
 use prometheus::Registry;
 use woad_http::{ErrorFormat, Metrics, RejectionResponder, Services, middleware};
 use woad_identity::users::user::{self, Authority};
 use woad_identity::{Caller, UserId};
 pub(crate) use woad_test_realm::{Browser, PageExt, TestResponse, vo};
-use woad_test_realm::{TestRealm, cheap_password_hash, markup};
+use woad_test_realm::{HOST_NAME, TestRealm, cheap_password_hash, markup, send};
 use woad_ui::error::DefaultPageRenderer;
 
 /// An in-memory realm and the console's router.
@@ -25,6 +28,9 @@ impl Deref for ConsoleFixture {
         &self.realm
     }
 }
+
+/// The start of a PNG file, which is all that is validated.
+pub(crate) const PNG: &[u8] = b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR\0\0\0\x40\0\0\0\x40";
 
 /// `ada`, an administrator.
 pub(crate) const ADA: UserId = UserId([0xad; 16]);
@@ -53,6 +59,20 @@ impl ConsoleFixture {
         fixture.create_user("ben", BEN);
         fixture.run_operation(|tx| user::grant_authority(tx, &vo(), ADA, Authority::Administrator, &Caller::system()));
         fixture
+    }
+
+    /// Uploads a file as a browser does.
+    pub(crate) async fn upload_logo(&self, browser: &Browser<'_>, path: &str, csrf: &str, file: &[u8]) -> TestResponse {
+        let head = format!(
+            "--b\r\nContent-Disposition: form-data; name=\"csrf\"\r\n\r\n{csrf}\r\n--b\r\n\
+             Content-Disposition: form-data; name=\"logo\"; filename=\"logo.png\"\r\nContent-Type: image/png\r\n\r\n"
+        );
+        let body = [head.as_bytes(), file, b"\r\n--b--\r\n"].concat();
+        let cookies: Vec<String> = browser.jar.borrow().iter().map(|(name, value)| format!("{name}={value}")).collect();
+        let request = Request::post(path).header(HOST, HOST_NAME).header(COOKIE, cookies.join("; "));
+        let request =
+            request.header("sec-fetch-site", "same-origin").header(CONTENT_TYPE, "multipart/form-data; boundary=b");
+        send(&self.router, request.body(Body::from(body)).unwrap()).await
     }
 
     /// Creates another user who can sign in.

@@ -1,9 +1,12 @@
 //! HTTP-level tests of what every page offers besides its content: language switching and help.
 
-use woad_identity::Caller;
+use woad_identity::clients::client;
 use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::{Caller, ClientId};
 
 use crate::testing::{Fixture, PageExt, vo};
+
+const PNG: &[u8] = b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR\0\0\0\x40\0\0\0\x40";
 
 /// Returns the URL of the footer's link to a language.
 fn language_link(response: &crate::testing::TestResponse, tag: &str) -> String {
@@ -125,8 +128,7 @@ async fn autofocus_is_on_the_first_missing_field() {
 async fn error_page_shows_the_logo_or_else_the_icon() {
     let fixture = Fixture::new();
     let browser = fixture.browser();
-    let png = b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR\0\0\0\x40\0\0\0\x40\x08\x06\0\0\0";
-    for logo in [&[][..], png, &[]] {
+    for logo in [&[][..], PNG, &[]] {
         let patch = RealmPatch { logo: Some(logo.to_vec()), ..RealmPatch::default() };
         fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
         // One error comes from a handler, and the other from reading the request.
@@ -136,5 +138,21 @@ async fn error_page_shows_the_logo_or_else_the_icon() {
             assert_eq!(page.text.contains("src=\"/woad/logo?v="), !logo.is_empty(), "{path}");
             assert_eq!(page.text.contains("class=\"mark\""), logo.is_empty(), "{path}");
         }
+    }
+}
+
+#[tokio::test]
+async fn sign_in_page_shows_the_clients_logo() {
+    let fixture = Fixture::new();
+    let id = ClientId::parse("rp").unwrap();
+    fixture.run_operation(|tx| client::set_logo(tx, &vo(), &id, Some(PNG), &Caller::system()));
+    let browser = fixture.browser();
+    let page = browser.get(&format!("/login?continue={}", fixture.continuation("rp", &[]))).await.elements();
+    let url = page.iter().filter_map(|element| element.get("src")).find(|url| url.contains("client-logo")).unwrap();
+    let logo = browser.get(url).await;
+    assert_eq!(logo.headers["content-type"], "image/png");
+    assert_eq!(logo.headers["cache-control"], "public, max-age=31536000, immutable");
+    for query in ["", "?client=rp", "?client=rp&v=other", "?client=none&v=other"] {
+        assert_eq!(browser.get(&format!("/woad/client-logo{query}")).await.status, 404, "{query}");
     }
 }

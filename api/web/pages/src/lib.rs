@@ -207,9 +207,10 @@ pub fn routes() -> Routes<Services> {
         .with(Route::get("/woad/form-post.js", static_files::serve_form_post_script))
         .with(Route::get("/woad/passkey.js", static_files::serve_passkey_script))
         .with(Route::get("/woad/icon.svg", static_files::serve_icon))
-.with(Route::get("/woad/plant.svg", static_files::serve_plant))
+        .with(Route::get("/woad/plant.svg", static_files::serve_plant))
         .with(Route::get("/woad/accent.css", static_files::serve_accent))
         .with(Route::get("/woad/logo", static_files::serve_logo))
+        .with(Route::get(woad_ui::client_logo::PATH, woad_ui::client_logo::serve))
         // The asset paths of release 0.2: its pages may still be open, and its nodes may be running beside this one.
         .with(Route::get("/ui/style.css", static_files::serve_style))
         .with(Route::get("/ui/icon.svg", static_files::serve_icon))

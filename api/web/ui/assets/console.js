@@ -43,10 +43,10 @@ for (const button of navigator.clipboard ? document.querySelectorAll('button[dat
   });
 }
 
-// Keeps a document that is too long in its field, where it can be shortened. Without this script, the server rejects it.
-for (const field of document.querySelectorAll('textarea[data-max-bytes]')) {
+// Reports an oversized text or file at its field, so that the form is not lost. Without this script, the server rejects it.
+for (const field of document.querySelectorAll('[data-max-bytes]')) {
   const validate = () => {
-    const bytes = new TextEncoder().encode(field.value).length;
+    const bytes = new Blob(field.files ?? [field.value]).size;
     field.setCustomValidity(bytes > Number(field.dataset.maxBytes) ? field.dataset.tooLong : '');
   };
   field.addEventListener('input', validate);

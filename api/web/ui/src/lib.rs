@@ -12,6 +12,7 @@ pub mod asset_call;
 pub mod authenticated_request;
 pub mod avatar;
 pub mod chart;
+pub mod client_logo;
 pub mod client_summary;
 pub mod confirmation;
 mod csp;

@@ -150,11 +150,12 @@ pub async fn serve_logo(services: Services, SessionlessCall(call): SessionlessCa
     Ok(serve_file(&parts.uri, &parts.headers, "image/png", &png, &revision.0.to_string()))
 }
 
-fn serve_file(uri: &Uri, request: &HeaderMap, media: &'static str, content: &[u8], tag: &str) -> Response {
+pub(crate) fn serve_file(uri: &Uri, request: &HeaderMap, media: &'static str, content: &[u8], tag: &str) -> Response {
     let quoted = format!("\"{tag}\"");
     let cached = request.get(IF_NONE_MATCH).is_some_and(|cached| cached.as_bytes() == quoted.as_bytes());
     let mut response = if cached { StatusCode::NOT_MODIFIED.into_response() } else { content.to_vec().into_response() };
-    let is_versioned = uri.query().and_then(|query| query.strip_prefix("v=")) == Some(tag);
+    let is_versioned =
+        uri.query().unwrap_or_default().split('&').any(|parameter| parameter.strip_prefix("v=") == Some(tag));
     let headers = response.headers_mut();
     headers.insert(CONTENT_TYPE, HeaderValue::from_static(media));
     headers.insert(CACHE_CONTROL, if is_versioned { IMMUTABLE } else { REVALIDATE });

@@ -1,6 +1,7 @@
 //! `woadctl client`: manages OAuth and SAML clients.
 
 mod fields;
+mod logo;
 mod lookup;
 
 use std::fmt::Write as _;
@@ -50,6 +51,9 @@ pub(crate) enum ClientCommand {
     RotateSecret(RotateSecretArgs),
     /// Revoke the old secret that rotate-secret --keep-old has kept.
     RevokeOldSecret(ConfirmedClientArgs),
+    /// Manage the logo that pages show beside the name of a client.
+    #[command(subcommand)]
+    Logo(logo::LogoCommand),
 }
 
 #[derive(Args)]
@@ -249,6 +253,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: ClientCommand) -> R
         ClientCommand::Delete(args) => delete(operator, &args).await,
         ClientCommand::RotateSecret(args) => rotate_secret(operator, &args).await,
         ClientCommand::RevokeOldSecret(args) => revoke_old_secret(operator, &args).await,
+        ClientCommand::Logo(command) => logo::run(operator, command).await,
     }
 }
 

@@ -56,6 +56,6 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
             MAX_PATTERNS.to_string(),
             "each expression has to be compiled",
         ),
-        ("Size of a realm's logo", format_bytes(MAX_LOGO_BYTES), "it is stored in the replicated state"),
+        ("Size of a realm's or client's logo", format_bytes(MAX_LOGO_BYTES), "it is stored in the replicated state"),
     ]
 }

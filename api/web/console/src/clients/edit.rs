@@ -171,7 +171,7 @@ pub(super) async fn show_form(
     render(&request, &id, SettingsSection::from_name(request.query_param(SECTION)), &ClientFormError::default()).await
 }
 
-/// Renders the general section after its form for owners was submitted.
+/// Renders the general section after its form for owners or for the logo was submitted.
 pub(super) async fn render_general(
     request: &AuthenticatedRequest,
     id: &ClientId,

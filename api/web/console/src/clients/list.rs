@@ -19,7 +19,7 @@ use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::pagination::{self, Pagination};
 use woad_ui::time_format::{self, FormattedTime};
-use woad_ui::{client_summary, csv, page, urls};
+use woad_ui::{client_logo, client_summary, csv, page, urls};
 
 use super::href;
 use super::kind::ClientKind;
@@ -53,6 +53,7 @@ struct ClientListPage {
 struct ClientRow {
     href: String,
     name: String,
+    logo_url: Option<String>,
     /// Distinguishes clients with the same name.
     id: String,
     suspended: bool,
@@ -71,6 +72,7 @@ impl ClientRow {
         Ok(Self {
             href: href(client.client_id(), ""),
             name: client_summary::display_name(client).to_owned(),
+            logo_url: client_logo::url(client),
             id: client.client_id().to_string(),
             suspended: !row.active,
             skips_consent: row.approved_for_everybody,

@@ -16,6 +16,7 @@ mod highlight;
 mod integration;
 mod kind;
 mod list;
+mod logo;
 mod owner_list;
 mod owners;
 mod proxy_guide;
@@ -77,6 +78,7 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
         Route::post("/applications/{id}/change", edit::submit),
         Route::post("/applications/{id}/secret", secret::submit),
         Route::post("/applications/{id}/owners", owners::submit),
+        Route::post("/applications/{id}/logo", logo::submit),
         Route::post("/applications/{id}/status", suspend_resume::submit),
         Route::post("/applications/{id}/end-tokens", revoke_tokens::submit),
         Route::post("/applications/{id}/delete", delete::submit),

@@ -14,7 +14,7 @@ use woad_ui::form_errors::FormErrors;
 use woad_ui::input::FormInput;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
-use woad_ui::{client_summary, page, time_format, urls};
+use woad_ui::{client_logo, client_summary, page, time_format, urls};
 
 use super::kind::ClientKind;
 use super::{find_client, href, not_found_error};
@@ -95,6 +95,7 @@ pub(super) struct ClientHeader {
     pub(super) signed_in_user_id: String,
     pub(super) id: String,
     pub(super) name: String,
+    pub(super) logo_url: Option<String>,
     pub(super) kind: ClientKind,
     pub(super) kind_label: String,
     /// The base URL of the client's pages and forms.
@@ -144,6 +145,7 @@ impl ClientHeader {
             signed_in_user_id: request.user_id().to_string(),
             id: id.to_string(),
             name: client_summary::display_name(client).to_owned(),
+            logo_url: client_logo::url(client),
             kind,
             kind_label: kind.label(lang),
             base_url: href(id, ""),

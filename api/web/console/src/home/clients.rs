@@ -8,7 +8,7 @@ use woad_identity::access::{AccessSubject, ReadAccess, check_client_access};
 use woad_identity::clients::client::{Client, Clients, ClientsWithHomePage};
 use woad_identity::text::to_single_line;
 use woad_identity::{ClientId, RecordKey as _, UserId};
-use woad_ui::client_summary;
+use woad_ui::{client_logo, client_summary};
 
 use crate::own_clients::{UsedClient, list_used};
 
@@ -22,6 +22,7 @@ pub(super) struct ClientLink {
     /// `None` if the client has no website, such as a command-line tool.
     pub(super) href: Option<String>,
     pub(super) name: String,
+    pub(super) logo_url: Option<String>,
     /// The client's description, or else the host of its website; may be empty.
     pub(super) text: String,
     /// Whether the client chose its own name. The text is then always the host, so that it cannot pass for another.
@@ -53,6 +54,7 @@ fn to_link(client: &StoredRecord<Clients>) -> ClientLink {
     ClientLink {
         href,
         name: client_summary::display_name(client).to_owned(),
+        logo_url: client_logo::url(client),
         text: host.map_or(description, str::to_owned),
         is_self_registered,
     }

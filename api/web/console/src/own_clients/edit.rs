@@ -18,7 +18,7 @@ use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
-use woad_ui::{client_summary, page, urls};
+use woad_ui::{client_logo, client_summary, page, urls};
 
 use super::metadata::MetadataChanges;
 use super::{csrf_token, find_own_client, href, no_write, path_client_id, to_page_error};
@@ -33,6 +33,7 @@ struct OwnClientPage {
     signed_in_user_id: String,
     href: String,
     name: String,
+    logo_url: Option<String>,
     id: String,
     issuer: String,
     /// Whether the client authenticates with a secret.
@@ -83,6 +84,7 @@ async fn render(
         signed_in_user_id: request.user_id().to_string(),
         href: href(id),
         name: client_summary::display_name(client).to_owned(),
+        logo_url: client_logo::url(client),
         id: id.to_string(),
         issuer: request.page.call.realm.row.issuer.clone(),
         has_secret: !client.row.secrets.is_empty(),

@@ -21,7 +21,7 @@ use woad_ui::menu::MenuSection;
 use woad_ui::pagination::{PageSelector, Pagination};
 use woad_ui::scopes::CustomScopeDescriptions;
 use woad_ui::time_format::{self, FormattedTime};
-use woad_ui::{client_summary, page};
+use woad_ui::{client_logo, client_summary, page};
 
 use super::used::list_used;
 use super::{create, csrf_token, href};
@@ -48,6 +48,7 @@ struct OwnClientListPage {
 /// A client that the user has used.
 struct UsedClientRow {
     name: String,
+    logo_url: Option<String>,
     last_login: Option<FormattedTime>,
     authorized: Option<AuthorizedClientRow>,
 }
@@ -70,6 +71,7 @@ struct AuthorizedClientRow {
 /// A client that the user owns.
 struct OwnClientRow {
     name: String,
+    logo_url: Option<String>,
     /// `None` if the client is suspended and cannot be edited.
     href: Option<String>,
     /// The day the client will be deleted unless it is used.
@@ -129,6 +131,7 @@ fn list_own_clients(
         };
         rows.push(OwnClientRow {
             name: client_summary::display_name(&client).to_owned(),
+            logo_url: client_logo::url(&client),
             href: client.row.active.then(|| href(&id)),
             expires_on: (expires_ms != 0).then(describe_expiry),
         });
@@ -151,6 +154,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             let to_row = |access| AuthorizedClientRow::from_access(view, lang, &scope_descriptions, &realm.row, access);
             used.push(UsedClientRow {
                 name: client_summary::display_name(&entry.client).to_owned(),
+                logo_url: client_logo::url(&entry.client),
                 last_login: entry.used_ms.map(|used_ms| time_format::format_date(lang, used_ms)),
                 authorized: entry.access.as_ref().map(to_row).transpose()?,
             });

@@ -4,7 +4,7 @@ use axum::response::Response;
 use raft_store_core::Revision;
 use woad_http::Services;
 use woad_http::page::{PageErrorKind, UploadCall};
-use woad_identity::realms::realm::{self, LogoError, RealmPatch, UpdateRealmError};
+use woad_identity::realms::realm::{self, RealmPatch, UpdateRealmError};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
@@ -12,9 +12,7 @@ use woad_ui::form_errors::FormErrors;
 
 use super::edit::render;
 use super::section::SettingsSection;
-
-/// The form field with the file.
-const LOGO: &str = "logo";
+use crate::logo_form;
 
 /// The logo, as shown on its settings page.
 pub(super) struct LogoView {
@@ -28,7 +26,8 @@ impl LogoView {
     pub(super) fn new(logo: Option<Revision>, error_key: Option<String>) -> Self {
         Self {
             href: logo.map(|revision| format!("/woad/logo?v={}", revision.0)),
-            errors: error_key.map_or_else(FormErrors::empty, |message| FormErrors::single(LOGO, message)),
+            errors: error_key
+                .map_or_else(FormErrors::empty, |message| FormErrors::single(logo_form::FILE_FIELD, message)),
         }
     }
 }
@@ -43,23 +42,21 @@ pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Respo
         return render(&request, section, FormErrors::empty(), None).await;
     }
     let lang = request.lang();
-    let is_removal = request.form().has("remove");
-    let file = files.into_iter().find(|(name, _)| name == LOGO).map(|(_, file)| file.to_vec()).unwrap_or_default();
-    if file.is_empty() && !is_removal {
-        return render(&request, section, FormErrors::empty(), Some(lang.text("settings-logo-none"))).await;
-    }
-    let patch = RealmPatch { logo: Some(if is_removal { Vec::new() } else { file }), ..RealmPatch::default() };
+    let image = match logo_form::read_image(request.form(), &files) {
+        Ok(image) => image,
+        Err(key) => return render(&request, section, FormErrors::empty(), Some(lang.text(key))).await,
+    };
+    let patch = RealmPatch { logo: Some(image.unwrap_or_default().to_vec()), ..RealmPatch::default() };
     let result = request.transact(|tx| {
         let result = realm::update(tx, request.realm(), &patch, None, &request.caller)?;
         Ok(result.map(|result| result.map(drop)))
     });
     let error_key = match result.await? {
         Ok(()) => {
-            let key = if is_removal { "settings-logo-removed" } else { "settings-logo-saved" };
+            let key = if image.is_none() { "settings-logo-removed" } else { "settings-logo-saved" };
             return request.redirect_with_outcome(&section.href(), FlashMessage::success(lang.text(key))).await;
         }
-        Err(UpdateRealmError::InvalidLogo(LogoError::TooLarge)) => "settings-logo-large",
-        Err(UpdateRealmError::InvalidLogo(LogoError::InvalidDimensions)) => "settings-logo-side",
+        Err(UpdateRealmError::InvalidLogo(error)) => logo_form::error_key(error),
         Err(_) => "settings-logo-invalid-png",
     };
     render(&request, section, FormErrors::empty(), Some(lang.text(error_key))).await

@@ -1,16 +1,12 @@
 //! Tests of the settings pages, as administrators edit them and other roles read them.
 
-use axum::body::Body;
-use http::Request;
-use http::header::{CONTENT_TYPE, COOKIE, HOST};
 use woad_identity::lifecycle::aup;
 use woad_identity::realms::realm::{self, Realm};
 use woad_identity::users::admin_role::{self, Role, RoleHolder};
 use woad_identity::users::group::{self, NewGroup};
 use woad_identity::{Caller, GroupId};
-use woad_test_realm::{HOST_NAME, send};
 
-use crate::testing::{BEN, Browser, ConsoleFixture, MIRA, PageExt, TestResponse, vo};
+use crate::testing::{BEN, Browser, ConsoleFixture, MIRA, PNG, PageExt, TestResponse, vo};
 
 fn load_realm(fixture: &ConsoleFixture) -> Realm {
     fixture.memory_store.with_view(|view| realm::get(view, &vo())).unwrap().unwrap().row
@@ -117,34 +113,19 @@ async fn requested_and_editable_profile_fields_are_set_individually() {
     assert_eq!(load_realm(&fixture).editable_fields, "name attribute:orcid");
 }
 
-/// Uploads a file as a browser does.
-async fn upload(fixture: &ConsoleFixture, browser: &Browser<'_>, csrf: &str, file: &[u8]) -> TestResponse {
-    let head = format!(
-        "--b\r\nContent-Disposition: form-data; name=\"csrf\"\r\n\r\n{csrf}\r\n--b\r\n\
-         Content-Disposition: form-data; name=\"logo\"; filename=\"logo.png\"\r\nContent-Type: image/png\r\n\r\n"
-    );
-    let body = [head.as_bytes(), file, b"\r\n--b--\r\n"].concat();
-    let cookies: Vec<String> = browser.jar.borrow().iter().map(|(name, value)| format!("{name}={value}")).collect();
-    let request = Request::post("/settings/logo").header(HOST, HOST_NAME).header(COOKIE, cookies.join("; "));
-    let request =
-        request.header("sec-fetch-site", "same-origin").header(CONTENT_TYPE, "multipart/form-data; boundary=b");
-    send(&fixture.router, request.body(Body::from(body)).unwrap()).await
-}
-
 #[tokio::test]
 async fn logo_is_uploaded_shown_and_removed() {
     let fixture = ConsoleFixture::new();
     let browser = fixture.browser("ada");
     let csrf = browser.get("/settings/name").await.field_value("csrf");
-    let png = [&b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR"[..], &[0, 0, 0, 64, 0, 0, 0, 64]].concat();
     let large = vec![0; 70_000];
     for (file, message) in
         [(&b"GIF89a"[..], "This is not a PNG image."), (b"", "Choose an image first"), (&large, "too large")]
     {
-        let page = upload(&fixture, &browser, &csrf, file).await;
+        let page = fixture.upload_logo(&browser, "/settings/logo", &csrf, file).await;
         assert!(page.status == 400 && page.contains_text(message), "{message}: {}", page.text);
     }
-    let (_, page) = follow_redirect(&browser, &upload(&fixture, &browser, &csrf, &png).await).await;
+    let (_, page) = follow_redirect(&browser, &fixture.upload_logo(&browser, "/settings/logo", &csrf, PNG).await).await;
     assert!(
         page.contains_text("Your logo is on every page now.") && page.text.contains("src=\"/woad/logo?v="),
         "{}",
@@ -152,7 +133,7 @@ async fn logo_is_uploaded_shown_and_removed() {
     );
     let removed = browser.submit_form_to("/settings/name", &page, "/settings/logo", &[("remove", "true")]).await;
     assert!(!follow_redirect(&browser, &removed).await.1.text.contains("/woad/logo"));
-    assert_eq!(upload(&fixture, &browser, "forged", &png).await.status, 403);
+    assert_eq!(fixture.upload_logo(&browser, "/settings/logo", "forged", PNG).await.status, 403);
 }
 
 #[tokio::test]

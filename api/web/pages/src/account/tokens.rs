@@ -14,6 +14,7 @@ use woad_identity::protocols::oauth::refresh::{self, ActiveRefreshToken};
 use woad_identity::text::to_single_line;
 use woad_identity::tokens::token::GrantId;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::client_logo;
 use woad_ui::client_summary::display_name;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::flash::FlashMessage;
@@ -40,8 +41,8 @@ const MAX_SCOPE_CHARS: usize = 600;
 struct TokensPage {
     layout: PageLayout,
     csrf: String,
-    /// The name of each client, with its tokens.
-    clients: Vec<(String, Vec<TokenRow>)>,
+    /// The name and logo URL of each client, with its tokens.
+    clients: Vec<(String, Option<String>, Vec<TokenRow>)>,
     paging: Pagination,
 }
 
@@ -90,7 +91,9 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<TokensP
     let mut clients = Vec::new();
     for group in shown.chunk_by(|left, right| left.client.key == right.client.key) {
         let rows = group.iter().map(|token| TokenRow::new(lang, token)).collect::<Result<Vec<_>, _>>()?;
-        clients.extend(group.first().map(|token| (display_name(&token.client).to_owned(), rows)));
+        clients.extend(
+            group.first().map(|token| (display_name(&token.client).to_owned(), client_logo::url(&token.client), rows)),
+        );
     }
     let (layout, csrf) = page_layout::load(request, view, MenuSection::Tokens)?;
     Ok(TokensPage { layout, csrf, clients, paging: Pagination::new(lang, call, PAGE, tokens.len()) })

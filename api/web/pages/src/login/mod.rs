@@ -33,7 +33,7 @@ use raft_store_core::Freshness;
 use woad_identity::authentication::signin;
 use woad_identity::realms::realm::RegistrationMode;
 use woad_identity::users::organisation;
-use woad_ui::urls;
+use woad_ui::{client_logo, urls};
 
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
@@ -48,6 +48,7 @@ use crate::{certificate, factor, forgot_password, page, saml, support};
 struct LoginPage {
     layout: PageLayout,
     client_name: Option<String>,
+    client_logo_url: Option<String>,
     notice: Option<String>,
     error: Option<String>,
     errors: FormErrors,
@@ -114,8 +115,10 @@ async fn render(
         let providers = provider::list_buttons(page_request, view, Some(continuation), source_id)?;
         let finds = user_organisation.is_none() && organisation::has_any(view, realm)?;
         let layout = page_request.layout(view)?.with_organisation(user_organisation);
+        let client_id = return_target.as_ref().and_then(ReturnTarget::client_id);
         Ok((
             layout,
+            client_id.map_or(Ok(None), |id| client_logo::load_url(view, realm, &id))?,
             signin::accepts_certificates(view),
             factor::is_passkey_available(page_request, view),
             providers,
@@ -123,7 +126,8 @@ async fn render(
             saml::sp::find_last_used(page_request, view, continuation)?,
         ))
     });
-    let (layout, certificates, passkeys, providers, discovers_organisation, last_used) = loaded.await?;
+    let (layout, client_logo_url, certificates, passkeys, providers, discovers_organisation, last_used) =
+        loaded.await?;
     let passkey_options = if passkeys { factor::sign_in_options(page_request, &binding.browser).await? } else { None };
     let query = return_target
         .as_ref()
@@ -158,6 +162,7 @@ async fn render(
         discovers_organisation,
         password_form_url: hides_form.then(|| urls::build("/login", &[("continue", continuation), ("sll", "y")])),
         client_name: client.map(str::to_owned),
+        client_logo_url,
         reset_url,
         last_used,
         passkey_options,

@@ -4,6 +4,7 @@ use raft_store_core::{AbortError, Read, Table as _, Tx, TxDecision};
 use serde_json::Value;
 
 use super::error::ClientNotFoundError;
+use super::logo::ClientLogos;
 use super::record::{ClientNotBefore, Clients};
 use super::{registration, role_audiences};
 use crate::access::{self, Caller};
@@ -41,6 +42,9 @@ pub(crate) fn delete_unchecked(
     let key = (realm.clone(), id.clone());
     let Some(old) = tx.get::<Clients>(&key)? else { return Ok(false) };
     tx.delete::<Clients>(&key)?;
+    if old.row.logo_hash.is_some() {
+        tx.delete::<ClientLogos>(&key)?;
+    }
     // Cannot fail: deleting a client claims no entity ID.
     let _ = super::saml::sync_entity_id(tx, realm, id, [Some(&old.row), None])?;
     tx.touch::<ClientNotBefore>(&key);

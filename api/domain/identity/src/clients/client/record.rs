@@ -173,6 +173,9 @@ macro_rules! declare {
             /// Whether the client has [custom claims](crate::tokens::custom_claim), so that other clients need not look.
             #[prost(bool, tag = "96")]
             pub has_custom_claims: bool,
+            /// The hash of the client's logo in [`super::ClientLogos`], so that lists link to it without reading it.
+            #[prost(string, optional, tag = "102")]
+            pub logo_hash: Option<String>,
             $(
                 $(#[doc = $help])+
                 #[prost($kind $(, $repeated)?, tag = $tag)]

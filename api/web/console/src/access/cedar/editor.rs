@@ -18,7 +18,7 @@ use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
-use woad_ui::{client_summary, long_text, page, time_format, urls};
+use woad_ui::{client_logo, client_summary, long_text, page, time_format, urls};
 
 use super::{FILES, MAX_EDITABLE_BYTES, example, find_file, fits_editor, list};
 use crate::clients;
@@ -45,6 +45,7 @@ struct CedarEditorPage {
     signed_in_user_id: String,
     client_id: String,
     name: String,
+    logo_url: Option<String>,
     client_url: String,
     trial_url: String,
     can_manage: bool,
@@ -111,6 +112,7 @@ pub(super) async fn render(
             signed_in_user_id: request.user_id().to_string(),
             client_id: id.to_owned(),
             name: client_summary::display_name(&client).to_owned(),
+            logo_url: client_logo::url(&client),
             client_url: clients::href(&client.key.1, ""),
             trial_url: urls::build("/access/policies/try", &[("application", id)]),
             can_manage: request.has_permission(view, Permission::Administer)?,

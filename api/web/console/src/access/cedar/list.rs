@@ -14,7 +14,7 @@ use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::pagination::{PageSelector, Pagination};
 use woad_ui::picker::PickerKind;
-use woad_ui::{client_summary, page};
+use woad_ui::{client_logo, client_summary, page};
 
 use super::href;
 use crate::access::tabs::{AccessTab, TabLink, tabs};
@@ -29,6 +29,7 @@ struct PolicySetRow {
     href: String,
     client_id: String,
     name: String,
+    logo_url: Option<String>,
     version: u64,
 }
 
@@ -55,7 +56,13 @@ async fn list_suggestions(
     let found = search_clients(request, "", MAX_SUGGESTIONS, |client| {
         let id = client.key.1.as_str();
         let name = client_summary::display_name(client).to_owned();
-        Ok(PolicySetRow { href: href(id), client_id: id.to_owned(), name, version: 0 })
+        Ok(PolicySetRow {
+            href: href(id),
+            client_id: id.to_owned(),
+            name,
+            logo_url: client_logo::url(client),
+            version: 0,
+        })
     });
     let mut rows = found.await?.items;
     rows.retain(|row| sets.iter().all(|(id, _)| id.as_str() != row.client_id));
@@ -78,7 +85,13 @@ async fn render_once(request: &AuthenticatedRequest, errors: FormErrors) -> Resu
         let mut rows = Vec::new();
         for (id, version) in sets.iter().take(range.end).skip(range.start) {
             let name = picker::find_client_name(request, view, id.as_str())?.unwrap_or_else(|| id.to_string());
-            rows.push(PolicySetRow { href: href(id.as_str()), client_id: id.to_string(), name, version: *version });
+            rows.push(PolicySetRow {
+                href: href(id.as_str()),
+                client_id: id.to_string(),
+                name,
+                logo_url: client_logo::load_url(view, request.realm(), id)?,
+                version: *version,
+            });
         }
         Ok((request.layout(view, MenuSection::Access)?, rows))
     });

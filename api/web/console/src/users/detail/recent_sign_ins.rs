@@ -1,14 +1,15 @@
 //! The table of a user's recent sign-ins.
 
-use raft_store_core::{AbortError, View};
+use raft_store_core::{AbortError, StoredRecord, View};
 use woad_identity::access::Permission;
 use woad_identity::authentication::session::Amr;
 use woad_identity::authentication::signin::{RecentSignIn, SignInFailure};
+use woad_identity::clients::client::Clients;
 use woad_identity::{ClientId, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::client_summary;
 use woad_ui::i18n::Lang;
 use woad_ui::time_format::{self, FormattedTime};
+use woad_ui::{client_logo, client_summary};
 
 use crate::users::status::StatusBadge;
 
@@ -27,6 +28,7 @@ pub(super) struct SignInRow {
     pub(super) detail: String,
     /// The name of the client that requested the sign-in, if the caller may see the user's clients.
     pub(super) application: Option<String>,
+    pub(super) logo_url: Option<String>,
     pub(super) time: FormattedTime,
 }
 
@@ -46,13 +48,12 @@ impl SignInRow {
             };
             // A newer client has taken the ID of a deleted one.
             let client = client.filter(|client| client.row.created_ms <= entry.at_ms);
-            let application = client.map(|client| client_summary::display_name(&client).to_owned());
-            rows.push(Self::new(request.lang(), entry, application));
+            rows.push(Self::new(request.lang(), entry, client.as_ref()));
         }
         Ok(rows)
     }
 
-    fn new(lang: Lang, entry: &RecentSignIn, application: Option<String>) -> Self {
+    fn new(lang: Lang, entry: &RecentSignIn, client: Option<&StoredRecord<Clients>>) -> Self {
         let (tone, key, detail) = if entry.is_success() {
             let used = METHODS.into_iter().filter(|(method, _)| entry.amr.iter().any(|name| name == method.name()));
             ("good", "user-sign-in-succeeded", used.map(|(_, key)| lang.text(key)).collect::<Vec<_>>().join(" + "))
@@ -62,7 +63,8 @@ impl SignInRow {
         Self {
             result: StatusBadge { tone, text: lang.text(key) },
             detail,
-            application,
+            application: client.map(|client| client_summary::display_name(client).to_owned()),
+            logo_url: client.and_then(client_logo::url),
             time: time_format::format_date_time(lang, entry.at_ms),
         }
     }
