@@ -68,6 +68,7 @@ async function passwordLinks() {
 async function errors() {
   const { look, open } = await visit('/nothing');
   await look('error-not-found');
+  await open('/account/factors/remove', 'error-form-only');
   await open('/link/x', 'error-link');
   await open('/login?continue=x', 'error-expired');
   await open(authorize({ ...asked.reader, id: 'unknown-client' }), 'error-client');

@@ -10,7 +10,7 @@ use axum::middleware::{Next, from_fn};
 use axum::response::Response;
 use futures::FutureExt;
 use http::header::{AUTHORIZATION, CONTENT_LENGTH, CONTENT_TYPE, TRANSFER_ENCODING};
-use http::{HeaderMap, HeaderName, HeaderValue, Uri};
+use http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Uri};
 use hyper::body::Body as _;
 use tracing::Instrument;
 
@@ -103,7 +103,7 @@ async fn handle_request(
         }
         Ok(permit) => {
             request.extensions_mut().insert(context.clone());
-            // Saved for the error page in case the handler panics. Only browsers get pages, so nothing is copied for
+            // Saved for the error page in case no handler responds. Only browsers get pages, so nothing is copied for
             // other clients.
             let page_head = responder.should_render_page(request.headers());
             let page_head = page_head.then(|| Box::new((request.uri().clone(), request.headers().clone())));
@@ -111,6 +111,13 @@ async fn handle_request(
             // nothing.
             let outcome = AssertUnwindSafe(next.run(request).instrument(span.clone())).catch_unwind();
             let response = match (outcome.await, page_head) {
+                // The user has opened the URL of a page that exists only as the response to a form.
+                (Ok(response), Some(page_head))
+                    if method == Method::GET && response.status() == StatusCode::METHOD_NOT_ALLOWED =>
+                {
+                    let (uri, headers) = *page_head;
+                    responder.reject(HttpRequestError::MethodNotAllowed, &context, &uri, &headers).await
+                }
                 (Ok(response), _) => response,
                 (Err(_), Some(page_head)) => {
                     let (uri, headers) = *page_head;

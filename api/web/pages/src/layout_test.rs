@@ -156,3 +156,11 @@ async fn sign_in_page_shows_the_clients_logo() {
         assert_eq!(browser.get(&format!("/woad/client-logo{query}")).await.status, 404, "{query}");
     }
 }
+
+#[tokio::test]
+async fn browser_that_opens_the_url_of_a_form_gets_an_error_page() {
+    let fixture = Fixture::new();
+    let page = fixture.browser().send("GET", "/account/factors/remove", &[("accept", "text/html")], "").await;
+    assert!(page.status == 405 && page.contains_text("cannot be opened directly"), "{}", page.text);
+    assert_eq!(page.headers["allow"], "POST");
+}

@@ -43,6 +43,7 @@ impl PageRenderer for DefaultPageRenderer {
                 HttpRequestError::NotFound
                 | HttpRequestError::Internal
                 | HttpRequestError::Misdirected
+                | HttpRequestError::MethodNotAllowed
                 | HttpRequestError::BodyTooLarge,
             ) => None,
             PageErrorKind::Rejected(rejection) => Some(rejection.to_string()),

@@ -128,6 +128,7 @@ impl PageErrorKind {
             Self::UnknownOutcome => "unknown-outcome",
             Self::Rejected(HttpRequestError::Internal) => "internal",
             Self::Rejected(HttpRequestError::Misdirected) => "no-realm",
+            Self::Rejected(HttpRequestError::MethodNotAllowed) => "form-only",
             Self::Rejected(_) => "refused",
         }
     }
