@@ -153,3 +153,14 @@ async fn confirmation_names_only_the_item_that_is_removed() {
         assert!(roles.iter().all(|(_, other)| prompt.contains_text(other) == (*other == label)), "{}", prompt.text);
     }
 }
+
+#[tokio::test]
+async fn revoking_a_manager_role_announces_no_sign_out() {
+    let fixture = fixture_with_atlas();
+    fixture.run_operation(|tx| group::add_manager(tx, &vo(), ATLAS, BEN, &Caller::system()));
+    let (ada, ben) = (fixture.browser("ada"), fixture.browser("ben"));
+    let prompt = press(&ada, &ada.get(&user_url(BEN)).await, "Revoke: Manager of atlas").await;
+    assert!(prompt.contains_text("stay signed in"), "{}", prompt.text);
+    assert_eq!(ada.submit_form(&user_url(BEN), &prompt, &[]).await.status, 303);
+    assert_eq!(ben.get("/home").await.status, 200);
+}

@@ -10,7 +10,7 @@ use woad_identity::access;
 use woad_identity::users::user::{self, LinkedIdentity, UnlinkOwnIdentityError};
 use woad_identity_sources::oidc_upstream::{self, UnlinkedIdentity};
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::confirmation::{ConfirmationItem, ConfirmationPrompt};
 use woad_ui::flash::FlashMessage;
 use woad_ui::menu::MenuSection;
 
@@ -119,6 +119,7 @@ pub(crate) async fn unlink_account(services: Services, call: PageCall) -> Result
     if request.is_redisplay() || !request.has_confirmed(confirmation_value) {
         let prompt = ConfirmationPrompt {
             title: lang.text("account-login-remove-title"),
+            item: Some(ConfirmationItem { label: identity.subject.clone(), details: Vec::new() }),
             text: vec![message_with_text(lang, "account-login-remove-text", "issuer", &identity.issuer)],
             submit: lang.text("account-identity-remove"),
             is_destructive: true,

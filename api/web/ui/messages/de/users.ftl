@@ -97,7 +97,7 @@ users-ask-all = Das gilt für alle, die die Liste findet: { $users }.
 users-ask-changed = Die Liste hat sich geändert, seit Sie gefragt wurden. So ist sie jetzt.
 users-ask-left = Für die anderen war noch keine Zeit.
 users-ask-suspended-one = Die Anmeldung ist nicht möglich, bis Sie das Konto wieder zulassen.
-users-ask-suspended = Alle werden abgemeldet und können sich nicht anmelden, bis Sie sie wieder zulassen. Anwendungen verlieren den Zugriff.
+users-ask-suspended = Alle Sitzungen enden, und die Anmeldung ist nicht möglich, bis Sie sie wieder zulassen. Anwendungen verlieren den Zugriff.
 users-ask-sessions =
     { $count ->
         [one] 1 Sitzung endet.
@@ -286,6 +286,7 @@ user-trusted-until = Vertrauenswürdiges Gerät bis { $day }
 user-remove-device = { $device } nicht mehr vertrauen
 user-means-remove-device = Die nächste Anmeldung auf diesem Gerät verlangt den zweiten Faktor. Sitzungen, die darauf den zweiten Faktor übersprungen haben, werden abgemeldet. Wenn das Gerät verloren ist, melden Sie die Person außerdem überall ab.
 user-means-unlink = Damit ist dann keine Anmeldung mehr möglich.
+user-means-revoke-manager = Die Berechtigungen dieser Rolle entfallen sofort. Die Sitzungen bleiben bestehen.
 user-means-revoke-role = Dabei enden alle Sitzungen des Kontos.
 user-means-sign-again = Bis dahin bekommt das Konto nichts Neues.
 user-means-attribute = Anwendungen können es sehen.

@@ -286,6 +286,7 @@ user-trusted-until = Trusted device until { $day }
 user-remove-device = Stop trusting { $device }
 user-means-remove-device = The next sign-in on this device requires the second factor. Sessions that skipped the second factor on it are signed out. If the device is lost, also sign the user out everywhere.
 user-means-unlink = Signing in with it is not possible any more.
+user-means-revoke-manager = They lose this role’s permissions immediately, and stay signed in.
 user-means-revoke-role = This signs them out everywhere.
 user-means-sign-again = Until then, they get no new sessions or tokens.
 user-means-attribute = Applications may see it.

@@ -97,7 +97,7 @@ users-ask-all = Cela concerne tous les résultats de la liste : { $users }.
 users-ask-changed = La liste a changé depuis la question. Voici où elle en est.
 users-ask-left = Le temps a manqué pour les autres.
 users-ask-suspended-one = La connexion sera impossible jusqu’à la réactivation.
-users-ask-suspended = Ces personnes seront déconnectées et ne pourront plus se connecter jusqu’à la réactivation. Les applications perdront leur accès.
+users-ask-suspended = Les sessions seront fermées, et la connexion sera impossible jusqu’à la réactivation. Les applications perdront leur accès.
 users-ask-sessions =
     { $count ->
         [one] { $count } session sera fermée.
@@ -286,6 +286,7 @@ user-trusted-until = Appareil de confiance jusqu’au { $day }
 user-remove-device = Ne plus faire confiance à { $device }
 user-means-remove-device = La prochaine connexion sur cet appareil exigera le second facteur. Les sessions qui y ont été ouvertes sans le second facteur sont fermées. Si l’appareil est perdu, déconnectez aussi la personne partout.
 user-means-unlink = Il ne sera plus possible de se connecter par ce moyen.
+user-means-revoke-manager = Les droits de ce rôle prennent fin immédiatement. Les sessions restent ouvertes.
 user-means-revoke-role = Toutes ses sessions seront fermées.
 user-means-sign-again = D’ici là, le compte n’obtient rien de nouveau.
 user-means-attribute = Les applications peuvent le voir.

@@ -97,7 +97,7 @@ users-ask-all = Riguarda tutti i risultati dell’elenco: { $users }.
 users-ask-changed = Dopo la domanda l’elenco è cambiato. Ora è così.
 users-ask-left = Per gli altri non c’è stato ancora tempo.
 users-ask-suspended-one = Non sarà possibile accedere fino alla riattivazione.
-users-ask-suspended = Le loro sessioni saranno chiuse e non potranno accedere fino alla riattivazione. Le applicazioni perderanno l’accesso.
+users-ask-suspended = Le sessioni saranno chiuse e non sarà possibile accedere fino alla riattivazione. Le applicazioni perderanno l’accesso.
 users-ask-sessions =
     { $count ->
         [one] 1 sessione sarà chiusa.
@@ -283,6 +283,7 @@ user-trusted-until = Dispositivo attendibile fino al { $day }
 user-remove-device = Rimuovi { $device } dai dispositivi attendibili
 user-means-remove-device = Il prossimo accesso da questo dispositivo richiederà il secondo fattore. Le sessioni che vi hanno saltato il secondo fattore vengono chiuse. Se il dispositivo è stato perso, disconnetta anche la persona ovunque.
 user-means-unlink = Non sarà più possibile accedere in questo modo.
+user-means-revoke-manager = I permessi di questo ruolo cessano subito. Le sessioni restano aperte.
 user-means-revoke-role = Tutte le sue sessioni saranno chiuse.
 user-means-sign-again = Fino ad allora l’account non ottiene nulla di nuovo.
 user-means-attribute = Le applicazioni possono vederlo.

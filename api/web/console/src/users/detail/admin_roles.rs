@@ -1,16 +1,16 @@
 //! Grants and revokes a user's administrative roles.
 
 use woad_http::page::PageErrorKind;
+use woad_identity::UserId;
 use woad_identity::text::trim;
 use woad_identity::transaction_step::TransactionStep as _;
 use woad_identity::users::admin_role::{self, Role, RoleHolder};
-use woad_identity::{GroupId, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::expiry_date::parse_end_of_day;
 use woad_ui::form_errors::FormErrors;
 
-use super::confirm::{DAY, MANAGER, ROLE};
+use super::confirm::{DAY, MANAGER, ROLE, parse_role};
 use super::outcome::UserActionOutcome;
 use super::run_in_transaction;
 use crate::users::group_input;
@@ -55,10 +55,4 @@ pub(super) async fn revoke(request: &AuthenticatedRequest, id: UserId) -> Result
         Ok(admin_role::revoke(tx, &realm.key, role, RoleHolder::User(id), &request.caller).into_result()?)
     });
     Ok(UserActionOutcome::from_result(request.lang(), None, "user-done-role-revoked", result.await?))
-}
-
-/// Parses a role in the format of `Role`'s `Display`.
-fn parse_role(text: &str) -> Option<Role> {
-    let (name, group) = text.split_once(':').map_or((text, None), |(name, group)| (name, Some(group)));
-    Role::from_name(name, group.map(GroupId::parse).transpose().ok()?).ok()
 }

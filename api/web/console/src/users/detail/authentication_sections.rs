@@ -104,13 +104,14 @@ pub(super) fn credentials_section(
         let format_dn =
             |name: &str| DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.to_openssl_form());
         let subject = format_dn(&certificate.subject);
+        let issuer = format!("{} {}", lang.text("certificate-issuer"), format_dn(&certificate.issuer));
         let label = label_or(&certificate.label, subject.rsplit("/CN=").next().unwrap_or_default());
         let expired = certificate
             .not_after()
             .filter(|not_after| *not_after <= now.seconds())
             .map(|_| lang.text("user-certificate-ended"));
         SectionRow {
-            details: [lang.text("account-identity-certificate"), subject].into_iter().chain(expired).collect(),
+            details: [lang.text("account-identity-certificate"), subject, issuer].into_iter().chain(expired).collect(),
             icon: Some("cert"),
             remove: remove(
                 &label,

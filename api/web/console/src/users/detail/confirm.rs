@@ -1,11 +1,12 @@
 //! The page shown before an action on one user, which asks for confirmation or for the value to add.
 
 use raft_store_core::{AbortError, StoredRecord, View};
+use woad_http::Form;
 use woad_identity::access::Permission;
 use woad_identity::references::ReferenceTarget;
 use woad_identity::users::admin_role::Role;
 use woad_identity::users::user::{LinkedIdentity, Users};
-use woad_identity::{RecordKey as _, UserId};
+use woad_identity::{GroupId, RecordKey as _, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
@@ -32,6 +33,12 @@ pub(super) const VALUE: &str = "value";
 
 /// The value of the role field for the group manager role.
 pub(super) const MANAGER: &str = "manager";
+
+/// Parses a role in the format of `Role`'s `Display`.
+pub(super) fn parse_role(text: &str) -> Option<Role> {
+    let (name, group) = text.split_once(':').map_or((text, None), |(name, group)| (name, Some(group)));
+    Role::from_name(name, group.map(GroupId::parse).transpose().ok()?).ok()
+}
 
 /// Returns the message keys for the title, which takes the user's `$name`, and for the button. Returns `None` if the
 /// action needs no confirmation.
@@ -62,13 +69,15 @@ const fn title_and_submit_keys(action: UserAction) -> Option<(&'static str, &'st
 }
 
 /// Returns the message key that describes an action's effect on the user.
-const fn effect_key(action: UserAction) -> Option<&'static str> {
+fn effect_key(action: UserAction, form: &Form) -> Option<&'static str> {
+    let is_manager_role = || form.get(ROLE).and_then(parse_role).is_some_and(|role| role.group().is_some());
     Some(match action {
         UserAction::ResetFactors => "user-means-reset-factors",
         UserAction::RemoveTrustedDevice => "user-means-remove-device",
         UserAction::SignOutEverywhere => "user-means-end-access",
         UserAction::RevokeConsent => "user-means-revoke",
         UserAction::RemoveCertificate | UserAction::RemoveKey | UserAction::UnlinkAccount => "user-means-unlink",
+        UserAction::RevokeRole if is_manager_role() => "user-means-revoke-manager",
         UserAction::RevokeRole => "user-means-revoke-role",
         UserAction::RequireAupSignature => "user-means-sign-again",
         UserAction::SetAttribute => "user-means-attribute",
@@ -243,7 +252,7 @@ pub(super) async fn build(
     let counts = counts.await?;
     let is_deletion = matches!(action, UserAction::Delete | UserAction::Erase);
     let referrers = if is_deletion { describe_referrers(request, id).await? } else { Vec::new() };
-    let effect = effect_key(action).map(|key| lang.text(key));
+    let effect = effect_key(action, request.form()).map(|key| lang.text(key));
     let lines = counts.iter().filter(|(_, count)| *count > 0).map(|(key, count)| lang.with(key, "count", *count));
     let action_inputs = build_inputs(request, action).await?;
     let is_typed = |name: &str| {
