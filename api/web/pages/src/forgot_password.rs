@@ -75,7 +75,8 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
-    let page_request = PageRequest::new(services, call);
+    let mut page_request = PageRequest::new(services, call);
+    saved_target::apply_language(&mut page_request).await?;
     let lang = page_request.lang;
     let realm = &page_request.call.realm;
     if !forgotten_password::is_available(&realm.row, page_request.services.has_mail_server) {
@@ -99,7 +100,8 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
 
 /// Handles `POST /forgotten`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let page_request = PageRequest::new(services, call);
+    let mut page_request = PageRequest::new(services, call);
+    saved_target::apply_language(&mut page_request).await?;
     let lang = page_request.lang;
     let username = text::trim(page_request.call.form.get(LOGIN).unwrap_or_default());
     if !page_request.view(Freshness::Local, |view| page_request.call.has_valid_csrf(view)).await? {

@@ -123,3 +123,15 @@ async fn email_is_in_the_language_of_the_page() {
     assert_eq!(browser.send("POST", "/forgotten", &headers, &form).await.status, 303);
     assert!(crate::testing::queued_emails(&fixture)[0].1.starts_with("Bonjour"));
 }
+
+#[tokio::test]
+async fn password_reset_keeps_the_language_that_the_client_asked_for() {
+    let fixture = fixture_with_email();
+    let browser = fixture.browser();
+    let start = format!("/forgotten?continue={}", fixture.continuation("rp", &[("ui_locales", "fr")]));
+    let sent = browser.open_and_submit(&start, &[("username", "alice")]).await;
+    let [link] = emailed_links(&fixture).try_into().unwrap();
+    for path in [start.as_str(), sent.location(), &link] {
+        assert!(browser.get(path).await.text.contains("<html lang=\"fr\""), "{path}");
+    }
+}

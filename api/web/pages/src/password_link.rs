@@ -69,7 +69,8 @@ pub(crate) async fn show(
     if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
-    let page_request = PageRequest::new(services, call);
+    let mut page_request = PageRequest::new(services, call);
+    saved_target::apply_language(&mut page_request).await?;
     let (_, link) = load_link(&page_request, &path).await?;
     render(&page_request, &link, StatusCode::OK, None, FormErrors::empty()).await
 }
@@ -79,7 +80,8 @@ pub(crate) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, TokenPath>,
 ) -> Result<Response, PageError> {
-    let page_request = PageRequest::new(services, call);
+    let mut page_request = PageRequest::new(services, call);
+    saved_target::apply_language(&mut page_request).await?;
     let (hash, link) = load_link(&page_request, &path).await?;
     if !page_request.view(Freshness::Local, |view| page_request.call.has_valid_csrf(view)).await? {
         let error = Some(page_request.lang.text("common-expired"));

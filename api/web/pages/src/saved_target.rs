@@ -4,10 +4,11 @@
 use axum::response::Response;
 use http::HeaderValue;
 use http::header::SET_COOKIE;
-use raft_store_core::{AbortError, Read};
+use raft_store_core::{AbortError, Freshness, Read};
 use woad_http::cookie;
 use woad_identity::protocols::oauth::authorize::REQUEST_LIFETIME;
 
+use crate::error::PageError;
 use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
 
@@ -28,6 +29,13 @@ pub(crate) fn load(page_request: &PageRequest, read: &impl Read) -> Result<Optio
     let call = &page_request.call;
     let continuation = call.query.get("continue").or_else(|| call.cookie(cookie::RETURN_TARGET));
     continuation.map_or(Ok(None), |continuation| ReturnTarget::open(read, &call.realm, continuation))
+}
+
+/// Switches to the language that the destination's client asked for.
+pub(crate) async fn apply_language(page_request: &mut PageRequest) -> Result<(), PageError> {
+    let target = page_request.view(Freshness::Local, |view| load(page_request, view)).await?;
+    page_request.set_language(target.as_ref().and_then(ReturnTarget::ui_locales));
+    Ok(())
 }
 
 /// Returns the continuation of the destination that [`load`] finds; empty if there is none.

@@ -92,6 +92,7 @@ async fn trust_needs_the_realms_setting_and_a_real_factor() {
     let wrong = browser.open_and_submit(VERIFY_PATH, &[("code", "x"), ("trust", "true")]).await;
     assert!(wrong.contains_text("Trust this browser for 7 days") && wrong.cookie(COOKIE).is_none());
     assert!(wrong.contains_text("no effect if you use a recovery code"));
+    assert!(wrong.text.contains(" checked>") && !browser.get(VERIFY_PATH).await.text.contains(" checked>"));
     assert!(is_asked_for_factor(&ask_for_trust(&fixture, &codes[0]).await, "alice").await);
 }
 

@@ -31,6 +31,8 @@ use crate::{language_switcher, login, page, support, time_format};
 const CODE: &str = "code";
 /// The form field for a recovery code.
 const RECOVERY: &str = "recovery";
+/// The checkbox that trusts this browser.
+const TRUST: &str = "trust";
 
 #[derive(Template)]
 #[template(path = "factor.html")]
@@ -45,6 +47,7 @@ struct VerifyFactorPage {
     passkey_offer: PasskeyOffer,
     /// The label of the checkbox that trusts this browser, if it is offered.
     trust_label: Option<String>,
+    is_trust_requested: bool,
     /// Tells a user who has lost all factors whom to contact.
     contact_hint: Safe<String>,
 }
@@ -79,6 +82,7 @@ async fn render(
     let (layout, trust_days) = loaded.await?;
     let template = VerifyFactorPage {
         trust_label: trust_days.map(|days| lang.with("factor-trust", "days", days)),
+        is_trust_requested: page_request.call.form.has(TRUST) && page_request.call.is_same_origin(),
         text: message_with_text(lang, "factor-text", "user", &sign_in.pending.user.row.user_name),
         error,
         errors,
@@ -138,7 +142,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let next_token = OpaqueToken::from_random(&page_request.random()?);
     let caller = page_request.call.caller(None);
     let device_token = OpaqueToken::from_random(&page_request.random()?);
-    let device = form.has("trust").then(|| NewTrustedDevice {
+    let device = form.has(TRUST).then(|| NewTrustedDevice {
         token: device_token.hash(),
         ip: page_request.call.context.client_ip(),
         user_agent: login::user_agent(&page_request),

@@ -18,7 +18,8 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
-    let page_request = PageRequest::new(services, call);
+    let mut page_request = PageRequest::new(services, call);
+    saved_target::apply_language(&mut page_request).await?;
     if let Some(reloaded) = providers::handle_discard(&page_request) {
         return Ok(reloaded);
     }

@@ -15,10 +15,12 @@ use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::page;
 use crate::page_request::PageRequest;
+use crate::saved_target;
 
 /// Submits the registration request. The form keeps the entered values until that succeeds.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let page_request = PageRequest::new(services, call);
+    let mut page_request = PageRequest::new(services, call);
+    saved_target::apply_language(&mut page_request).await?;
     let (has_valid_csrf, is_bot, form_spec) = page_request
         .view(Freshness::Local, |view| {
             Ok((
