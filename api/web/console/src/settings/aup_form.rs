@@ -95,6 +95,7 @@ pub(super) fn build_patch(lang: Lang, form: &Form, aup: Option<&AcceptableUsePol
             FieldChange::Updated(new) => new,
         };
         match id.as_str() {
+            TEXT if new.len() > MAX_TEXT_BYTES => errors.push(TEXT, lang.text("settings-aup-long")),
             TEXT => patch.text = Some(new),
             URL => patch.url = Some(new),
             _ if new.is_empty() => patch.validity_days = Some(0),
@@ -124,7 +125,7 @@ pub(super) fn build_patch(lang: Lang, form: &Form, aup: Option<&AcceptableUsePol
 pub(super) fn to_form_errors(lang: Lang, error: AupError) -> FormErrors {
     let (field, key) = match error {
         AupError::UpgradeNotFinalised => (TEXT, "settings-aup-early"),
-        AupError::Invalid(InvalidAupError::BadText) => (TEXT, "settings-aup-long"),
+        AupError::Invalid(InvalidAupError::BadText) => (TEXT, "settings-aup-invisible"),
         AupError::NotFound | AupError::Invalid(InvalidAupError::MissingContent | InvalidAupError::BadDescription) => {
             (TEXT, "settings-aup-nothing")
         }

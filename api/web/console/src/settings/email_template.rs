@@ -52,6 +52,8 @@ struct EmailTemplatePage {
     values: Vec<(String, String)>,
     /// Whether the organisation has customised the template.
     customised: bool,
+    /// Whether the email has a link that the template omits.
+    omits_link: bool,
     preview: Option<RenderedEmail>,
 }
 
@@ -84,6 +86,12 @@ fn template_variables(kind: EmailKind, organisation: &str) -> Vec<(String, Strin
     common.into_iter().chain(specific).map(|(name, example)| (format!("{{{{ {name} }}}}"), example)).collect()
 }
 
+/// Returns whether this kind of email has a link, and its preview does not contain it.
+fn is_link_omitted(kind: EmailKind, preview: &RenderedEmail) -> bool {
+    let link = kind.variables().into_iter().find(|variable| variable.name == "link");
+    link.is_some_and(|link| link.example.as_str().is_some_and(|url| !preview.text.contains(url)))
+}
+
 async fn render(
     request: &AuthenticatedRequest,
     path: &EmailTemplatePath,
@@ -106,7 +114,9 @@ async fn render(
     let Some((layout, text, languages, email)) = page_data.await? else {
         return Err(request.page.fail(PageErrorKind::NotFound));
     };
-    if let Err(error) = &email {
+    if let Err(error) = &email
+        && errors.is_empty()
+    {
         errors.push(TEXT, error_message(lang, error));
     }
     let ResolvedTemplate { kind, language, is_custom: customised, source } = text;
@@ -124,6 +134,7 @@ async fn render(
         (format!("/settings/mails/{}/{tag}", kind.name()), name, tag == language)
     };
     let mut preview = email.ok();
+    let omits_link = preview.as_ref().is_some_and(|email| is_link_omitted(kind, email));
     if let Some(email) = &mut preview
         && let Some((end, _)) = email.text.char_indices().nth(MAX_PREVIEW_CHARS)
     {
@@ -139,6 +150,7 @@ async fn render(
         input: redisplay(input, form, &errors),
         values: template_variables(kind, &layout.organisation),
         customised,
+        omits_link,
         preview,
         layout: PageLayout { failed, ..layout },
         errors,
@@ -209,6 +221,10 @@ pub(super) async fn submit(
             FieldChange::Unchanged => return Ok(TxDecision::NoWrite(Ok(was_customised))),
             FieldChange::Conflict(concurrent_value) => {
                 return Ok(TxDecision::NoWrite(Err(lang.with("field-clash", "theirs", concurrent_value))));
+            }
+            // A stored template ends with a line break.
+            FieldChange::Updated(new) if new.len() >= MAX_SOURCE_BYTES => {
+                return Ok(TxDecision::NoWrite(Err(lang.with("common-text-limit", "size", MAX_SOURCE_BYTES / 1024))));
             }
             FieldChange::Updated(new) => new,
         };

@@ -1,5 +1,6 @@
 //! Tests of the settings pages, as administrators edit them and other roles read them.
 
+use woad_enrolment::email::EmailKind;
 use woad_identity::lifecycle::aup;
 use woad_identity::realms::realm::{self, Realm};
 use woad_identity::users::admin_role::{self, Role, RoleHolder};
@@ -340,4 +341,17 @@ async fn aup_over_the_limit_must_be_shortened_and_gets_no_placeholder() {
         assert!(page.status == 400 && page.contains_text("longer than 48 KiB") && !page.contains_text("woad:text"));
         assert_eq!((page.text.contains(&text), page.contains_text("paste it again")), (is_shown, !is_shown));
     }
+}
+
+#[tokio::test]
+async fn only_a_template_without_its_link_gets_a_warning() {
+    let fixture = ConsoleFixture::new();
+    let (browser, warning) = (fixture.browser("ada"), "does not contain {{ link }}");
+    for kind in EmailKind::ALL {
+        let page = browser.get(&format!("/settings/mails/{}/en", kind.name())).await;
+        assert!(page.status == 200 && !page.contains_text(warning), "{}", kind.name());
+    }
+    let saved =
+        browser.open_and_submit("/settings/mails/forgotten-password/it", &[("lines-text", "Subject: a\n\nb")]).await;
+    assert!(follow_redirect(&browser, &saved).await.1.contains_text(warning));
 }

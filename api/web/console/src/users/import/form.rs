@@ -76,7 +76,7 @@ pub(super) async fn render(
         signed_in_user_id: request.user_id().to_string(),
         limit: format_limit(lang, "import-limit"),
         list_input: FormInput {
-            value: if list.len() <= MAX_BYTES { list.to_owned() } else { String::new() },
+            value: list.to_owned(),
             hint: lang.text("import-paste-hint"),
             required: false,
             ..FormInput::single_line(TEXT_FIELD, lang.text("import-paste"), "off").into_document(MAX_BYTES)

@@ -133,6 +133,18 @@ async fn unreadable_lists_are_rejected_as_a_whole() {
 }
 
 #[tokio::test]
+async fn line_breaks_count_as_one_byte_and_an_oversized_list_stays_in_its_field() {
+    let fixture = ConsoleFixture::new();
+    let ada = fixture.browser("ada");
+    let header = "user_name\r\n";
+    let row = format!("{}\r\n", "z".repeat(99));
+    let count = (MAX_BYTES - header.len()) / 100;
+    assert_eq!(paste(&ada, &format!("{header}{}", row.repeat(count))).await.status, 200);
+    let rejected = paste(&ada, &format!("{header}{}last", row.repeat(count + 1))).await;
+    assert!(rejected.status == 400 && rejected.text.contains("last</textarea>"));
+}
+
+#[tokio::test]
 async fn largest_list_is_previewed_in_pages() {
     let fixture = fixture_with_atlas();
     let ada = fixture.browser("ada");
