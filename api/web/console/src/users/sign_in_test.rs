@@ -155,7 +155,7 @@ async fn confirmation_names_only_the_item_that_is_removed() {
 }
 
 #[tokio::test]
-async fn revoking_a_manager_role_announces_no_sign_out() {
+async fn revoking_a_permanent_manager_role_announces_no_sign_out() {
     let fixture = fixture_with_atlas();
     fixture.run_operation(|tx| group::add_manager(tx, &vo(), ATLAS, BEN, &Caller::system()));
     let (ada, ben) = (fixture.browser("ada"), fixture.browser("ben"));

@@ -13,9 +13,8 @@ use woad_identity::realms::realm;
 use super::{RegistrationFormSpec, RegistrationSubmission, bot_check, providers, render, to_form_errors};
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
-use crate::page;
 use crate::page_request::PageRequest;
-use crate::saved_target;
+use crate::{page, saved_target};
 
 /// Submits the registration request. The form keeps the entered values until that succeeds.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
