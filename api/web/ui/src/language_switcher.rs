@@ -69,6 +69,12 @@ pub fn reopen_url(call: &PageCall) -> String {
             _ => return account_page_of(form).to_owned(),
         }
     }
+    if let Some(page) = console_page_of(path) {
+        return page;
+    }
+    if path == "/login/factor/mail" {
+        return "/login/factor/new".to_owned();
+    }
     if path.starts_with("/device/") {
         return device_page_url(call.form.get("user_code").unwrap_or_default());
     }
@@ -87,6 +93,19 @@ fn account_page_of(form: &str) -> &'static str {
         "devices" => "/account/devices",
         "tokens" => "/account/tokens",
         _ => "/account",
+    }
+}
+
+/// Returns the console page that shows the form with this path, if the path itself cannot be opened.
+fn console_page_of(path: &str) -> Option<String> {
+    match path.split('/').collect::<Vec<_>>().as_slice() {
+        ["", "applications", id, "secret"] => Some(format!("/applications/{id}/credentials")),
+        ["", "applications", id, "delete" | "end-tokens" | "logo" | "owners" | "status"] => {
+            Some(format!("/applications/{id}/settings"))
+        }
+        ["", "groups", id, "delete"] => Some(format!("/groups/{id}")),
+        ["", "settings", "logo"] => Some("/settings/name".to_owned()),
+        _ => None,
     }
 }
 

@@ -40,7 +40,6 @@ mod tabs_test;
 mod tests;
 
 use raft_store_core::{AbortError, Read, StoredRecord, View};
-use url::form_urlencoded::byte_serialize;
 use woad_http::page::PageErrorKind;
 use woad_http::{Route, Services};
 use woad_identity::ClientId;
@@ -49,11 +48,11 @@ use woad_identity::clients::client::{Client, Clients};
 use woad_identity::tokens::consent::{ClientUserCount, MAX_COUNTED_USERS};
 use woad_identity::tokens::token::JwtProfile;
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::client_summary;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
 use woad_ui::html::plain;
 use woad_ui::i18n::Lang;
+use woad_ui::{client_summary, urls};
 
 use crate::path::IdPath;
 
@@ -87,16 +86,18 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
 
 /// Returns the URL of a client's page, followed by `suffix`.
 pub(crate) fn href(id: &ClientId, suffix: &str) -> String {
-    // Client IDs contain no spaces, which would be encoded as a plus sign.
-    let encoded: String = byte_serialize(id.as_str().as_bytes()).collect();
     // `/applications/new` is a different page.
-    let encoded = if encoded == "new" { "%6Eew" } else { &encoded };
-    format!("/applications/{encoded}{suffix}")
+    let page = if id.as_str() == "new" {
+        "/applications/%6Eew".to_owned()
+    } else {
+        urls::with_client_segment("/applications", id)
+    };
+    page + suffix
 }
 
 /// Parses the client ID from the path.
 fn path_client_id(request: &AuthenticatedRequest, path: &IdPath) -> Result<ClientId, PageError> {
-    ClientId::parse(&path.id).map_err(|_| not_found_error(request))
+    urls::parse_client_segment(&path.id).ok_or_else(|| not_found_error(request))
 }
 
 /// Returns the error for a client that does not exist.

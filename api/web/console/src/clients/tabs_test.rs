@@ -280,3 +280,29 @@ async fn members_web_client_requires_pkce_until_they_make_it_optional() {
     post(&mira, &path, &[("was-code_challenge_method", "S256")]).await;
     assert!(load_client(&fixture, id.as_str()).requires_pkce());
 }
+
+#[tokio::test]
+async fn client_is_managed_whatever_its_id_contains() {
+    assert!(ClientId::parse("id YQ").is_err(), "the prefix of an encoded ID must be unambiguous");
+    let fixture = ConsoleFixture::new();
+    let ada = fixture.browser("ada");
+    for id in ["https://sky.example/client", "a/b", "a&v=b+c%20#?;", "new"] {
+        create_client(&fixture, id, json!({}));
+        let url = super::href(&ClientId::parse(id).unwrap(), "");
+        assert!(ada.get("/applications").await.text.contains(&format!("href=\"{url}\"")), "{id}");
+        let saved = edit(&ada, &format!("{url}/settings"), &[("client_name", "Star map")]).await;
+        assert_eq!(ada.get(saved.location()).await.status, 200, "{id}");
+        assert_eq!(load_client(&fixture, id).client_name, "Star map");
+    }
+}
+
+#[tokio::test]
+async fn language_links_after_a_form_lead_to_a_page() {
+    let fixture = fixture_with_sky();
+    let ada = fixture.browser("ada");
+    for form in ["delete", "end-tokens", "logo", "owners", "secret", "status"] {
+        let page = post(&ada, &format!("/applications/sky/{form}"), &[]).await.elements();
+        let link = page.iter().find(|element| element.get("hreflang") == Some("fr")).expect(form);
+        assert_eq!(ada.get(link.get("href").unwrap().trim_end_matches("?lang=fr")).await.status, 200, "{form}");
+    }
+}

@@ -44,7 +44,7 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
 
 /// Returns the URL of the page for one of the user's own clients.
 fn href(id: &ClientId) -> String {
-    urls::with_segment("/account/applications/own", id.as_str())
+    urls::with_client_segment("/account/applications/own", id)
 }
 
 /// Returns the CSRF token for a page's forms.
@@ -54,7 +54,7 @@ fn csrf_token(layout: &PageLayout) -> String {
 
 /// Parses the client ID from the path.
 fn path_client_id(request: &AuthenticatedRequest, path: &IdPath) -> Result<ClientId, PageError> {
-    ClientId::parse(&path.id).map_err(|_| request.page.fail(PageErrorKind::NotFound))
+    urls::parse_client_segment(&path.id).ok_or_else(|| request.page.fail(PageErrorKind::NotFound))
 }
 
 /// Loads a client, provided that the caller may manage it.

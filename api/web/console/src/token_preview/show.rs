@@ -74,7 +74,7 @@ fn build_page(
     let (heading, back_link) = match &query.client {
         None => (lang.text("token-preview-heading"), None),
         Some(id) => {
-            let own_url = || urls::with_segment("/account/applications/own", id.as_str());
+            let own_url = || urls::with_client_segment("/account/applications/own", id);
             let href = if can_read_clients { clients::href(id, "/claims") } else { own_url() };
             let has_users = [GrantType::AuthorizationCode, GrantType::DeviceCode]
                 .iter()
