@@ -111,14 +111,6 @@ export async function addAndUseApp() {
   await ben.says('This browser');
   await ben.look('trusted-devices');
 
-  await useRecoveryCodes(ben, 'ben', recoveryCodes.slice(2));
-  await ben.says('2 recovery codes are left');
-  await ben.look('home-few-recovery-codes');
-  await ben.menu('Security');
-  await ben.look('security-few-recovery-codes');
-  await ben.push(/^Remove/);
-  await ben.look('second-factor-removal');
-
   await admin.menu('Users');
   await admin.follow(/^Ben /);
   await admin.look('user-with-trusted-device');
@@ -126,6 +118,14 @@ export async function addAndUseApp() {
   await admin.look('trusted-device-removal');
   await admin.push('Remove');
   await admin.says('no longer trusted');
+
+  await useRecoveryCodes(ben, 'ben', recoveryCodes.slice(2));
+  await ben.says('2 recovery codes are left');
+  await ben.look('home-few-recovery-codes');
+  await ben.menu('Security');
+  await ben.look('security-few-recovery-codes');
+  await ben.push(/^Remove/);
+  await ben.look('second-factor-removal');
 }
 
 export async function requireFactorOfGroup() {

@@ -104,6 +104,9 @@ pub(crate) struct ClientView {
     /// Says when the client's metadata document was last fetched, if it is too old to be used in an outage.
     #[serde(skip_serializing_if = "Option::is_none")]
     document_note: Option<String>,
+    /// The hash of the client's logo, if it has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    logo_hash: Option<String>,
     #[serde(flatten)]
     secrets: SecretTimesView,
 }
@@ -128,6 +131,7 @@ impl ClientView {
             owners: access.owners(id)?.into_iter().map(get_user_name).collect::<Result<_, _>>()?,
             blocked_owners: access.blocked_owners(client)?.into_iter().map(get_user_name).collect::<Result<_, _>>()?,
             document_note: describe_stale_document(&client.row, view.now()),
+            logo_hash: client.row.logo_hash.clone(),
             secrets: SecretTimesView::new(&client.row, view.now()),
             registered_by: user_id.map(get_user_name).transpose()?,
             unused_until_ms: can_expire.then_some(expires_at_ms),

@@ -363,7 +363,7 @@ async fn realm_is_updated() {
     let stale = node.call("PATCH", realm_path, &[("if-match", &fresh)], r#"{"display_name":"X"}"#).await;
     assert_eq!(stale.problem(), (412, "changed".to_owned()));
     // The start of a one-pixel PNG file, and the empty string, which removes the logo.
-    for logo in ["iVBORw0KGgoAAAANSUhEUgAAAAEAAAAB", ""] {
+    for logo in ["iVBORw0KGgoAAAANSUhEUgAAAAEAAAABAAAAAElFTkQ=", ""] {
         let response = node.call("PATCH", realm_path, &[], &json!({ "logo_png": logo }).to_string()).await;
         assert_eq!(response.status, 200, "{}", response.text);
     }

@@ -21,6 +21,7 @@ pub(crate) const fn error_key(error: LogoError) -> &'static str {
     match error {
         LogoError::TooLarge => "settings-logo-large",
         LogoError::InvalidDimensions => "settings-logo-side",
+        LogoError::Truncated => "settings-logo-truncated",
         LogoError::NotPng => "settings-logo-invalid-png",
     }
 }

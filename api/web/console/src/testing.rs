@@ -29,8 +29,8 @@ impl Deref for ConsoleFixture {
     }
 }
 
-/// The start of a PNG file, which is all that is validated.
-pub(crate) const PNG: &[u8] = b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR\0\0\0\x40\0\0\0\x40";
+/// The start and end of a PNG file, which are all that is validated.
+pub(crate) const PNG: &[u8] = b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR\0\0\0\x40\0\0\0\x40\0\0\0\0IEND";
 
 /// `ada`, an administrator.
 pub(crate) const ADA: UserId = UserId([0xad; 16]);

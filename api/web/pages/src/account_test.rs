@@ -180,7 +180,7 @@ async fn realm_logo_appears_on_every_page() {
     let browser = fixture.browser();
     assert_eq!(browser.get("/ui/logo").await.status, 404);
     let mut png = b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR\0\0\0\x01\0\0\0\x01".to_vec();
-    png.extend([8, 2, 0, 0, 0]);
+    png.extend(b"\0\0\0\0IEND");
     let patch = RealmPatch { logo: Some(png.clone()), ..RealmPatch::default() };
     fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
     let page = browser.get("/login").await;

@@ -6,7 +6,7 @@ use woad_identity::{Caller, ClientId};
 
 use crate::testing::{Fixture, PageExt, vo};
 
-const PNG: &[u8] = b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR\0\0\0\x40\0\0\0\x40";
+const PNG: &[u8] = b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR\0\0\0\x40\0\0\0\x40\0\0\0\0IEND";
 
 /// Returns the URL of the footer's link to a language.
 fn language_link(response: &crate::testing::TestResponse, tag: &str) -> String {

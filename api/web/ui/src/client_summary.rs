@@ -12,6 +12,7 @@ use woad_identity::tokens::token::WLCG_ANY_AUDIENCE;
 use woad_identity::{ClientId, RealmId, RecordKey as _};
 
 use crate::access_summary::AccessSummary;
+use crate::client_logo;
 use crate::html::{message_with_text, plain};
 use crate::i18n::Lang;
 use crate::scopes::{self, CustomScopeDescriptions, ScopeLine};
@@ -22,6 +23,8 @@ const MAX_SCOPE_LIST_BYTES: usize = 2 * MAX_BEARER_BYTES;
 
 /// The description of a client, for `templates/access.html`.
 pub struct ClientSummary {
+    /// The URL of the client's logo.
+    pub logo_url: Option<String>,
     /// A summary of what the client learns and may do.
     pub access: AccessSummary,
     /// The individual scopes behind the summary.
@@ -54,6 +57,7 @@ impl ClientSummary {
     ) -> Result<Self, AbortError> {
         let contacts = client.row.contacts.join(", ");
         Ok(Self {
+            logo_url: client_logo::url(client),
             access: AccessSummary::for_client(lang, custom, realm, &client.row, scopes)?,
             scopes: describe_scopes(lang, custom, scopes),
             links: list_links(lang, &client.row),

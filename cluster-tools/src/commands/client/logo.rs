@@ -39,7 +39,7 @@ pub(super) async fn run(operator: &OperatorContext, command: LogoCommand) -> Res
         LogoCommand::Remove(ClientArgs { realm, client }) => {
             let id = resolve_client_id(operator, &realm, &client).await?;
             let call = ApiCall::new(&REMOVE_LOGO, &[&realm, &id]);
-            operator.call_and_report(call, format!("removed the logo of client {id}")).await
+            operator.call_and_report(call, format!("client {id} has no logo now")).await
         }
     }
 }

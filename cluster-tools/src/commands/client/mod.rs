@@ -174,7 +174,8 @@ const LEADING_FIELDS: [(&str, &str); 18] = [
     ("contacts", "contacts"),
 ];
 /// The fields shown after those that `woad_settings` declares.
-const TRAILING_FIELDS: [(&str, &str); 23] = [
+const TRAILING_FIELDS: [(&str, &str); 24] = [
+    ("logo hash", "logo_hash"),
     ("SAML entity ID", "saml_entity_id"),
     ("SAML name ID", "saml_name_id"),
     ("SAML attributes", "saml_attributes"),

@@ -196,7 +196,7 @@ fn users_text_becomes_neither_markup_nor_a_link() {
 fn html_has_the_realms_logo_and_colour() {
     let fixture = new_fixture();
     let settings = SettingsPatch { accent_colour: Some("800".into()), ..SettingsPatch::default() };
-    let logo = Some(b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR\0\0\0\x01\0\0\0\x01".to_vec());
+    let logo = Some(b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR\0\0\0\x01\0\0\0\x01\0\0\0\0IEND".to_vec());
     let patch = RealmPatch { settings, logo, ..RealmPatch::default() };
     fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &system_caller()));
     let html = send_example(&fixture, "fr", EmailKind::NewBrowser).html;

@@ -22,6 +22,7 @@ settings-logo-none = Bitte wählen Sie zuerst ein Bild.
 settings-logo-large = Dieses Bild ist zu groß: Höchstens 64 KiB sind möglich.
 settings-logo-side = Dieses Bild ist zu breit oder zu hoch: Höchstens 2048 Pixel sind möglich.
 settings-logo-invalid-png = Das ist kein PNG-Bild. Die meisten Programme können eines als PNG speichern.
+settings-logo-truncated = Die Datei ist unvollständig. Laden oder exportieren Sie das Bild erneut.
 settings-logo-saved = Ihr Logo steht jetzt auf jeder Seite.
 settings-logo-removed = Das Logo ist entfernt.
 

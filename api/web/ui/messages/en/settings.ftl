@@ -22,6 +22,7 @@ settings-logo-none = Choose an image first.
 settings-logo-large = The image is too large. The maximum is 64 KiB.
 settings-logo-side = The image must be at most 2048 pixels wide and high.
 settings-logo-invalid-png = This is not a PNG image. Convert it to PNG and try again.
+settings-logo-truncated = The file is incomplete. Download or export the image again.
 settings-logo-saved = Your logo is on every page now.
 settings-logo-removed = The logo was removed.
 

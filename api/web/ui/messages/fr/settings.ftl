@@ -22,6 +22,7 @@ settings-logo-none = Choisissez d’abord une image.
 settings-logo-large = Cette image est trop lourde : 64 Kio au maximum.
 settings-logo-side = Cette image est trop large ou trop haute : 2048 pixels au maximum.
 settings-logo-invalid-png = Ce n’est pas une image PNG. La plupart des programmes savent en enregistrer.
+settings-logo-truncated = Le fichier est incomplet. Téléchargez ou exportez de nouveau l’image.
 settings-logo-saved = Votre logo figure maintenant sur toutes les pages.
 settings-logo-removed = Le logo est retiré.
 

@@ -22,6 +22,7 @@ settings-logo-none = Scelga prima un’immagine.
 settings-logo-large = Questa immagine è troppo pesante: il massimo è 64 KiB.
 settings-logo-side = Questa immagine è troppo larga o troppo alta: il massimo è 2048 pixel.
 settings-logo-invalid-png = Questa non è un’immagine PNG. Quasi tutti i programmi sanno salvarne una.
+settings-logo-truncated = Il file è incompleto. Scarichi o esporti di nuovo l’immagine.
 settings-logo-saved = Ora il Suo logo compare in ogni pagina.
 settings-logo-removed = Il logo è stato rimosso.
 

@@ -118,7 +118,7 @@ mod tests {
     use crate::clients::client::{self, ClientPatch};
     use crate::testing::{TestRealm, id, new_realm, root, vo};
 
-    const PNG: &[u8] = b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR\0\0\0\x40\0\0\0\x40";
+    const PNG: &[u8] = b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR\0\0\0\x40\0\0\0\x40\0\0\0\0IEND";
 
     fn fixture_with_client() -> TestRealm {
         let fixture = TestRealm::from_realm(&new_realm("vo"));
@@ -158,6 +158,10 @@ mod tests {
         for png in [Some(PNG), None, Some(PNG)] {
             set(&fixture, png).unwrap();
             assert_eq!(is_stored(&fixture), png.is_some());
+            let is_kept = fixture
+                .store
+                .with_view(|view| client::registration::has_administrator_decision(view, &vo(), &id("job")));
+            assert_eq!(is_kept.unwrap(), png.is_some(), "a client with a logo does not expire");
         }
         fixture.transact(|tx| client::delete(tx, &vo(), &id("job"), &root())).unwrap();
         assert!(!is_stored(&fixture));

@@ -11,6 +11,8 @@ pub const MAX_LOGO_BYTES: usize = 64 * 1024;
 pub const MAX_LOGO_SIDE: u32 = 2048;
 /// The start of a PNG file: its signature, and the length and name of the header chunk.
 const PNG_HEADER: &[u8; 16] = b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR";
+/// The length and name of the last chunk.
+const PNG_END: &[u8] = b"\0\0\0\0IEND";
 
 /// An error from validating a logo.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -24,6 +26,9 @@ pub enum LogoError {
     /// The file is not a PNG image.
     #[error("not a PNG image")]
     NotPng,
+    /// The end of the file is missing.
+    #[error("the PNG file is incomplete")]
+    Truncated,
 }
 
 /// A logo's record.
@@ -82,6 +87,9 @@ pub fn validate(png: &[u8]) -> Result<(), LogoError> {
     let rest = png.strip_prefix(PNG_HEADER).ok_or(LogoError::NotPng)?;
     let (width, rest) = rest.split_first_chunk::<4>().ok_or(LogoError::NotPng)?;
     let (height, _) = rest.split_first_chunk::<4>().ok_or(LogoError::NotPng)?;
+    if !rest.windows(PNG_END.len()).any(|bytes| bytes == PNG_END) {
+        return Err(LogoError::Truncated);
+    }
     let sides = [u32::from_be_bytes(*width), u32::from_be_bytes(*height)];
     if sides.iter().all(|side| (1..=MAX_LOGO_SIDE).contains(side)) { Ok(()) } else { Err(LogoError::InvalidDimensions) }
 }

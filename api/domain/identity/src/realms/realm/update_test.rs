@@ -10,11 +10,12 @@ use crate::testing::{TestRealm, id, root, vo};
 use crate::tokens::token::JwtProfile;
 use crate::users::group::{self, NewGroup};
 
-/// Returns the header of a PNG file with this width and height.
+/// Returns the start and end of a PNG file with this width and height.
 fn png(width: u32, height: u32) -> Vec<u8> {
     let mut png = b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR".to_vec();
     png.extend_from_slice(&width.to_be_bytes());
     png.extend_from_slice(&height.to_be_bytes());
+    png.extend_from_slice(b"\0\0\0\0IEND");
     png
 }
 
@@ -203,6 +204,7 @@ fn a_logo_is_a_small_png() {
         (&b"<svg/>"[..], LogoError::NotPng),
         (b"GIF89a", LogoError::NotPng),
         (truncated_picture, LogoError::NotPng),
+        (&picture[..24], LogoError::Truncated),
         (&large, LogoError::TooLarge),
         (&png(0, 64), LogoError::InvalidDimensions),
         (&png(64, MAX_LOGO_SIDE + 1), LogoError::InvalidDimensions),
