@@ -96,6 +96,7 @@ async function groupActions() {
   const id = new URL(admin.page.url()).pathname.split('/').pop();
   await lookBehindButtons(admin, { 'question-delete-group': /^Delete/ });
   await admin.open(`/requests/groups/${id}`, 'console-expiring-memberships');
+  ensure((await admin.field('New expiry date').inputValue()) !== '', 'extending makes memberships permanent by default');
 }
 
 async function applicationActions() {

@@ -11,6 +11,7 @@ mod cluster;
 mod dashboard;
 mod event_subscriptions;
 mod groups;
+mod highlight;
 mod home;
 mod identity_sources;
 mod logo_form;

@@ -118,7 +118,8 @@ async fn render_once(request: &AuthenticatedRequest, id: &str, errors: FormError
             .ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?;
         let row =
             vec![TableCell::link(&organisation.group, format!("/groups/{id}")), organisation.domains.join(", ").into()];
-        let mut parts = build_table(lang, &["word-group", "organisations-domains"], [row].into_iter());
+        let mut parts = vec![PanelPart::Heading(lang.text("word-group"))];
+        parts.extend(build_table(lang, &["column-name", "organisations-domains"], [row].into_iter()));
         if can_manage {
             parts.push(PanelPart::Heading(lang.text("menu-settings")));
             parts.push(PanelPart::Form(

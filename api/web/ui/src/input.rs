@@ -54,6 +54,8 @@ pub struct FormInput {
     pub max_bytes: Option<usize>,
     /// Whether the field is required.
     pub required: bool,
+    /// Whether other fields decide if this one is needed, so that it is not labelled as optional.
+    pub is_conditional: bool,
     /// The stored value when the form was opened, so that submitting it changes only the fields that were edited. See
     /// [`crate::field_change`].
     pub original_value: Option<String>,
@@ -75,6 +77,7 @@ impl FormInput {
             max_length: 256,
             max_bytes: None,
             required: true,
+            is_conditional: false,
             original_value: None,
             compressed_value: None,
         }
@@ -144,6 +147,12 @@ impl FormInput {
     #[must_use]
     pub fn into_document(self, max_bytes: usize) -> Self {
         Self { kind: InputKind::TextArea, max_length: max_bytes, max_bytes: Some(max_bytes), ..self }
+    }
+
+    /// Marks the field as one that is needed only in some cases.
+    #[must_use]
+    pub fn into_conditional(self) -> Self {
+        Self { required: false, is_conditional: true, ..self }
     }
 
     /// Turns the field into a date field.

@@ -10,7 +10,8 @@ use woad_identity::clients::client::registration::document::DocumentError;
 
 use crate::i18n::Lang;
 
-const PAGE_ERRORS: [PageErrorKind; 18] = [
+const PAGE_ERRORS: [PageErrorKind; 19] = [
+    PageErrorKind::Rejected(HttpRequestError::MethodNotAllowed),
     PageErrorKind::UnknownClient,
     PageErrorKind::SuspendedClient,
     PageErrorKind::ClientDocument(DocumentError::NotAllowed),

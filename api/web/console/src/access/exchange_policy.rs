@@ -246,7 +246,8 @@ pub(super) async fn show(
     let build_detail = |_: &View<'_>, can_edit: bool| {
         Ok(found.as_ref().map(|(sentence, _, fields)| DetailView {
             title: strip_html(sentence),
-            heading: sentence.clone(),
+            heading: escape_text(&lang.text("policy-exchange-heading")),
+            notes: vec![sentence.clone()],
             facts: list_facts(lang, fields),
             back_link: LIST_LINK,
             action: href(id),

@@ -18,8 +18,8 @@ use crate::picker;
 
 pub(super) fn build_holder_inputs(lang: Lang) -> Vec<FormInput> {
     vec![
-        optional_input(lang, "user", ["app-roles-user", ""], "").into_picker(PickerKind::User),
-        optional_input(lang, "group", ["app-roles-group", ""], "").into_picker(PickerKind::Group),
+        optional_input(lang, "user", ["app-roles-user", ""], "").into_picker(PickerKind::User).into_conditional(),
+        optional_input(lang, "group", ["app-roles-group", ""], "").into_picker(PickerKind::Group).into_conditional(),
     ]
 }
 

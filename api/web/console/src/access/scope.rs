@@ -20,10 +20,11 @@ use woad_ui::html::escape_text;
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputKind};
 use woad_ui::menu::MenuSection;
+use woad_ui::scopes::CustomScopeDescriptions;
 
 use super::detail::{self, DetailView, submitted_form, with_undo_fields};
 use super::scope_usage::describe_usage;
-use super::scopes::{ScopeEntry, describe_flags, list_scopes};
+use super::scopes::{ScopeEntry, describe_access, describe_flags, list_scopes};
 use crate::path::ScopePath;
 
 const NEW_PATH: &str = "/access/scopes/new";
@@ -168,6 +169,7 @@ async fn render_existing(
         Ok(Some(DetailView {
             title: entry.scope.value.clone(),
             heading: escape_text(&entry.scope.value),
+            notes: vec![describe_access(lang, &CustomScopeDescriptions::load(view, request.realm())?, &entry)],
             back_link: LIST_LINK,
             action: href(&entry),
             inputs,

@@ -74,6 +74,11 @@ fn list_flags(scope: &NewRealmScope) -> impl Iterator<Item = [&'static str; 2]> 
     flags.into_iter().filter(|(enabled, _)| *enabled).map(|(_, keys)| keys)
 }
 
+/// Returns the sentence that users see for a scope, as HTML.
+pub(super) fn describe_access(lang: Lang, custom: &CustomScopeDescriptions, entry: &ScopeEntry) -> String {
+    message_with_html(lang, "can", &[("what", describe(lang, custom, &entry.scope.value).text.0)]).0
+}
+
 /// Describes the flags that are set on a scope, as plain text.
 pub(super) fn describe_flags(lang: Lang, scope: &NewRealmScope) -> Vec<String> {
     list_flags(scope).map(|[_, description]| lang.text(description)).collect()
@@ -100,8 +105,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let load_entries = |view: &View<'_>, _: ReadAccess<'_, View<'_>>| {
         let custom = CustomScopeDescriptions::load(view, request.realm())?;
         let with_description = |entry: ScopeEntry| {
-            let description = describe(lang, &custom, &entry.scope.value).text.0;
-            (entry, message_with_html(lang, "can", &[("what", description)]).0)
+            let description = describe_access(lang, &custom, &entry);
+            (entry, description)
         };
         Ok(list_scopes(view, request.realm())?.into_iter().map(with_description).collect())
     };

@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, Read as _, Timestamp};
 use serde_json::Value;
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
-use woad_identity::clients::client::{Client, GrantType};
+use woad_identity::clients::client::{AuthMethod, Client, GrantType};
 use woad_identity::text::to_single_line;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
@@ -82,7 +82,11 @@ fn list_facts(lang: Lang, client: &Client) -> Result<Vec<(&'static str, String)>
     let method = client.auth_method()?;
     let grants = GrantType::ALL.iter().filter(|grant| client.allows_grant(**grant));
     let grants: Vec<String> = grants.map(|grant| grant_label(lang, *grant)).collect();
-    let method_name = format!("{} {}", method.name(), client.certificate_name);
+    let method_name = if method == AuthMethod::None {
+        lang.text("clients-method-none")
+    } else {
+        format!("{} {}", method.name(), client.certificate_name)
+    };
     let mut facts = vec![("clients-method", method_name), ("client-keys-grants", grants.join(", "))];
     if client.allows_grant(GrantType::AuthorizationCode) {
         facts.push((

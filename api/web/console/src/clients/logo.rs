@@ -69,7 +69,7 @@ mod tests {
         let rejected = fixture.upload_logo(&ben, PATH, &csrf, b"<svg/>").await;
         assert!(rejected.status == 400 && rejected.contains_text("This is not a PNG image."));
         assert_eq!(fixture.upload_logo(&ben, PATH, &csrf, PNG).await.status, 303);
-        edit(&ben, SETTINGS, &[("client_name", "Star map")]).await;
+        edit(&ben, "/applications/sky/change", &[("client_name", "Star map")]).await;
         for page in [mira.get("/home").await, ben.get("/applications").await, ben.get(SETTINGS).await] {
             assert!(page.contains_text("Star map") && page.text.contains(IMAGE), "{}", page.text);
         }

@@ -12,7 +12,6 @@ mod delete;
 pub(crate) mod duration;
 mod edit;
 mod guides;
-mod highlight;
 mod integration;
 mod kind;
 mod list;
@@ -48,7 +47,7 @@ use woad_identity::clients::client::{Client, Clients};
 use woad_identity::tokens::consent::{ClientUserCount, MAX_COUNTED_USERS};
 use woad_identity::tokens::token::JwtProfile;
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::confirmation::{ConfirmationItem, ConfirmationPrompt};
 use woad_ui::error::PageError;
 use woad_ui::html::plain;
 use woad_ui::i18n::Lang;
@@ -145,6 +144,10 @@ impl ClientImpact {
         let paragraphs = [format_user_count(lang, self.users), lang.text(effect)];
         ConfirmationPrompt {
             title: lang.with(title, "name", self.name.as_str()),
+            item: Some(ConfirmationItem {
+                label: self.name.clone(),
+                details: vec![format!("{} {id}", lang.text("client-form-id"))],
+            }),
             text: paragraphs.iter().filter(|message| !message.is_empty()).map(|message| plain(message)).collect(),
             submit: lang.text(submit),
             action: href(id, suffix),

@@ -290,7 +290,7 @@ async fn client_is_managed_whatever_its_id_contains() {
         create_client(&fixture, id, json!({}));
         let url = super::href(&ClientId::parse(id).unwrap(), "");
         assert!(ada.get("/applications").await.text.contains(&format!("href=\"{url}\"")), "{id}");
-        let saved = edit(&ada, &format!("{url}/settings"), &[("client_name", "Star map")]).await;
+        let saved = edit(&ada, &format!("{url}/change"), &[("client_name", "Star map")]).await;
         assert_eq!(ada.get(saved.location()).await.status, 200, "{id}");
         assert_eq!(load_client(&fixture, id).client_name, "Star map");
     }

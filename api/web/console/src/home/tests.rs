@@ -76,7 +76,9 @@ async fn only_commands_that_work_are_shown() {
     let page = mira.get("/home").await;
     assert!(page.contains_text("voms-proxy-init -voms cms") && page.contains_text("A proxy needs a certificate"));
     let page = fixture.browser("ben").get("/home").await;
-    assert!(page.contains_text("oidc-gen vo --flow=device") && !page.contains_text("voms-proxy-init"));
+    assert!(
+        page.contains_text("oidc-gen vo --flow=<span class=\"v\">device") && !page.contains_text("voms-proxy-init")
+    );
     assert!(!page.contains_text("--client-id="));
 }
 

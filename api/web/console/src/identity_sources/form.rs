@@ -146,7 +146,10 @@ impl SourceFormView {
             let required = !optional.contains(setting)
                 && !is_alternative
                 && (self.is_new || setting.value_type != source_setting::SettingType::Secret);
-            FormInput { required, ..self.initial.input(lang, setting, form) }
+            let is_conditional = [source_setting::METADATA, source_setting::METADATA_URLS]
+                .iter()
+                .any(|other| other.name == setting.name);
+            FormInput { required, is_conditional, ..self.initial.input(lang, setting, form) }
         };
         let mut inputs: Vec<FormInput> = self
             .is_new

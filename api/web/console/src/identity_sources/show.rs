@@ -47,6 +47,8 @@ struct SourcePage {
     details: Vec<(String, String)>,
     /// The last synchronisation: a summary and its counts.
     last_sync: Option<(String, Vec<(String, String)>)>,
+    /// The URL and expiry of each metadata feed.
+    feeds: Vec<(String, String)>,
     /// The ID and details of each key.
     keys: Vec<(String, String)>,
     /// For each part of an account: its label, its current value and its previewed value.
@@ -56,7 +58,7 @@ struct SourcePage {
 }
 
 /// Summarises a metadata load. A load is recorded only if it was requested manually or found changes.
-fn summarise_metadata_load(lang: Lang, report: &SyncReport, feeds: &[MetadataFeed]) -> (String, Vec<(String, String)>) {
+fn summarise_metadata_load(lang: Lang, report: &SyncReport) -> (String, Vec<(String, String)>) {
     let format_count = |count: u64| lang.format_number(usize::try_from(count).unwrap_or(usize::MAX));
     let counts = [
         ("source-count-idps", report.read),
@@ -67,14 +69,13 @@ fn summarise_metadata_load(lang: Lang, report: &SyncReport, feeds: &[MetadataFee
     ];
     let counts =
         counts.into_iter().filter(|(_, count)| *count != 0).map(|(key, count)| (lang.text(key), format_count(count)));
-    let ends = feeds.iter().filter(|feed| feed.valid_until_ms != 0).map(|feed| {
-        (
-            feed.url.clone(),
-            lang.with("source-feed-until", "time", time_format::format_date_time(lang, feed.valid_until_ms).text),
-        )
-    });
     let key = if report.dry_run { "source-last-dry-run" } else { "source-last-change" };
-    (lang.with(key, "time", time_format::format_date_time(lang, report.ended_ms).text), counts.chain(ends).collect())
+    (lang.with(key, "time", time_format::format_date_time(lang, report.ended_ms).text), counts.collect())
+}
+
+fn describe_feed(lang: Lang, feed: &MetadataFeed) -> Option<(String, String)> {
+    let expiry = (feed.valid_until_ms != 0).then(|| time_format::format_date_time(lang, feed.valid_until_ms))?;
+    Some((feed.url.clone(), lang.with("source-feed-until", "time", expiry.text)))
 }
 
 fn summarise_sync(lang: Lang, report: &SyncReport) -> (String, Vec<(String, String)>) {
@@ -176,11 +177,12 @@ pub(super) async fn render(
         last_sync: source.sync.as_ref().and_then(|sync| {
             let report = sync.last_report.as_ref()?;
             Some(if source.metadata_url.is_some() {
-                summarise_metadata_load(lang, report, &sync.feeds)
+                summarise_metadata_load(lang, report)
             } else {
                 summarise_sync(lang, report)
             })
         }),
+        feeds: source.sync.iter().flat_map(|sync| &sync.feeds).filter_map(|feed| describe_feed(lang, feed)).collect(),
         keys: source.keys.iter().map(|key| describe_key(lang, key)).collect(),
         account: output.preview.iter().flatten().flat_map(|preview| account_comparison(lang, preview)).collect(),
         source,

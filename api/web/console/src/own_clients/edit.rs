@@ -36,6 +36,7 @@ struct OwnClientPage {
     logo_url: Option<String>,
     id: String,
     issuer: String,
+    expiry_notice: Option<String>,
     /// Whether the client authenticates with a secret.
     has_secret: bool,
     /// The URL of the page that previews the claims that the client receives.
@@ -87,6 +88,7 @@ async fn render(
         logo_url: client_logo::url(client),
         id: id.to_string(),
         issuer: request.page.call.realm.row.issuer.clone(),
+        expiry_notice: request.read(|view| super::describe_expiry(request, view, id)).await?,
         has_secret: !client.row.secrets.is_empty(),
         token_preview_url: urls::build("/try", &[("client", id.as_str())]),
         inputs,

@@ -12,16 +12,17 @@ mod used;
 #[cfg(test)]
 mod tests;
 
-use raft_store_core::{AbortError, Read, StoredRecord, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, TxDecision, View};
 use woad_http::page::PageErrorKind;
 use woad_http::{Route, Services};
 use woad_identity::ClientId;
+use woad_identity::access::Permission;
 use woad_identity::clients::client::Clients;
 use woad_identity::clients::client::registration::{self, ManagementRequest, RegistrationError};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::layout::PageLayout;
-use woad_ui::urls;
+use woad_ui::{time_format, urls};
 
 use crate::path::IdPath;
 pub(crate) use used::{UsedClient, list_used};
@@ -45,6 +46,19 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
 /// Returns the URL of the page for one of the user's own clients.
 fn href(id: &ClientId) -> String {
     urls::with_client_segment("/account/applications/own", id)
+}
+
+/// Returns the sentence that says when one of the user's clients will be deleted for being unused, if it will be.
+fn describe_expiry(
+    request: &AuthenticatedRequest,
+    view: &View<'_>,
+    id: &ClientId,
+) -> Result<Option<String>, AbortError> {
+    let reader = request.authorize_read(view, Permission::ManageSessions(request.user_id()))?;
+    let expires_ms = reader.registration(id)?.map_or(0, |registration| registration.expires_at_ms);
+    let will_expire = expires_ms != 0 && !registration::has_administrator_decision(view, request.realm(), id)?;
+    let lang = request.lang();
+    Ok(will_expire.then(|| lang.with("own-applications-ends", "day", time_format::format_date(lang, expires_ms).text)))
 }
 
 /// Returns the CSRF token for a page's forms.

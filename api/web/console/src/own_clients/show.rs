@@ -116,24 +116,17 @@ impl AuthorizedClientRow {
 
 fn list_own_clients(
     request: &AuthenticatedRequest,
+    view: &View<'_>,
     reader: ReadAccess<'_, View<'_>>,
 ) -> Result<Vec<OwnClientRow>, AbortError> {
     let mut rows = Vec::new();
     for id in reader.owned_clients(request.user_id())? {
         let Some(client) = reader.client(&id)? else { continue };
-        let expires_ms = reader.registration(&id)?.map_or(0, |registration| registration.expires_at_ms);
-        let describe_expiry = || {
-            request.lang().with(
-                "own-applications-ends",
-                "day",
-                time_format::format_date(request.lang(), expires_ms).text,
-            )
-        };
         rows.push(OwnClientRow {
             name: client_summary::display_name(&client).to_owned(),
             logo_url: client_logo::url(&client),
             href: client.row.active.then(|| href(&id)),
-            expires_on: (expires_ms != 0).then(describe_expiry),
+            expires_on: super::describe_expiry(request, view, &id)?,
         });
     }
     rows.sort_by_cached_key(|row| row.name.to_lowercase());
@@ -160,7 +153,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             });
         }
         let authorized_count = accesses.clients.iter().filter(|entry| entry.access.is_some()).count();
-        let owned = list_own_clients(&request, reader)?;
+        let owned = list_own_clients(&request, view, reader)?;
         let owned_range = OWNED_PAGE.range(&request.page.call, owned.len());
         let layout = request.layout(view, MenuSection::OwnApplications)?;
         Ok(OwnClientListPage {

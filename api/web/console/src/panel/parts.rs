@@ -13,6 +13,7 @@ pub(crate) struct ActionButton {
     pub(crate) text: String,
     /// Text that only screen readers announce, to distinguish buttons with the same label.
     pub(crate) screen_reader_text: String,
+    pub(crate) is_destructive: bool,
     pub(crate) fields: Vec<(&'static str, String)>,
 }
 
@@ -22,6 +23,7 @@ impl ActionButton {
         Self {
             text: label,
             screen_reader_text: String::new(),
+            is_destructive: false,
             fields: vec![(ACTION_FIELD, action.to_owned()), ("name", name.to_owned())],
         }
     }

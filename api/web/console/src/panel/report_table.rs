@@ -162,6 +162,11 @@ fn format_time(lang: Lang, text: &str) -> Option<String> {
     Some(time.text)
 }
 
+fn is_direct_grant(table: &ReportTable, row: &[Value]) -> bool {
+    matches!(cell_text(table, row, "kind").as_str(), "group" | "role" | "woad-role")
+        && cell_text(table, row, "by_group").is_empty()
+}
+
 /// Formats a cell for display.
 pub(crate) fn display_cell(lang: Lang, table: &ReportTable, row: &[Value], column: &str) -> TableCell {
     let text = cell_text(table, row, column);
@@ -170,6 +175,7 @@ pub(crate) fn display_cell(lang: Lang, table: &ReportTable, row: &[Value], colum
             VALUE_LABELS.iter().find(|(value, _)| *value == text).map(|(_, key)| lang.text(key))
         }
         "user_name" if text.is_empty() => Some(cell_text(table, row, "user_id")),
+        "through" if text.is_empty() && is_direct_grant(table, row) => Some(lang.text("report-direct")),
         "last_used" if text.is_empty() => Some(lang.text("clients-never")),
         "day" | "starts" | "ends" | "created" | "last_used" | "answered" => format_time(lang, &text),
         "people" | "sign_ins" | "tokens" => text.parse().ok().map(|total| chart::format_total(lang, total)),
@@ -180,6 +186,17 @@ pub(crate) fn display_cell(lang: Lang, table: &ReportTable, row: &[Value], colum
 
 /// Returns the name and the message key of each column to display.
 pub(crate) fn visible_columns(data: &ReportTable, hidden_columns: &[&str]) -> Vec<(&'static str, &'static str)> {
-    let names = data.columns.iter().filter(|name| !hidden_columns.contains(*name));
-    names.filter_map(|name| COLUMNS.iter().find(|(known, _)| known == name)).copied().collect()
+    let is_blank = |name: &str| {
+        matches!(name, "by_group" | "starts" | "ends")
+            && data.rows.iter().all(|row| cell_text(data, row, name).is_empty())
+    };
+    let mut names: Vec<_> =
+        data.columns.iter().filter(|name| !hidden_columns.contains(*name) && !is_blank(name)).collect();
+    // On phones, the first column is the row's heading.
+    if let [first, second, ..] = names.as_mut_slice()
+        && **first == "kind"
+    {
+        std::mem::swap(first, second);
+    }
+    names.into_iter().filter_map(|name| COLUMNS.iter().find(|(known, _)| known == name)).copied().collect()
 }

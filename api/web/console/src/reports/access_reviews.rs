@@ -93,8 +93,9 @@ fn list_panel(request: &AuthenticatedRequest, reviews: &[AccessReviewView], can_
         let inputs = vec![
             required_input(lang, "called", ["column-name", ""], ""),
             optional_input(lang, "application", ["column-client-id", "reviews-about-hint"], "")
-                .into_picker(PickerKind::Application),
-            optional_input(lang, "group", ["report-group", ""], "").into_picker(PickerKind::Group),
+                .into_picker(PickerKind::Application)
+                .into_conditional(),
+            optional_input(lang, "group", ["report-group", ""], "").into_picker(PickerKind::Group).into_conditional(),
             required_input(lang, "ends", ["panel-last-day", ""], "").into_date(),
             checkbox_input(lang, "withdraw", ["reviews-revoke-unanswered", ""]),
         ];
@@ -132,14 +133,15 @@ fn build_controls(request: &AuthenticatedRequest, campaign: &AccessReviewView) -
         parts.push(PanelPart::Warning(lang.text("reviews-restored")));
     }
     if campaign.can_control {
-        let ends = vec![required_input(lang, "ends", ["panel-last-day", ""], "").into_date()];
+        let ends = vec![required_input(lang, "ends", ["reviews-new-last-day", ""], "").into_date()];
         parts.push(PanelPart::Heading(lang.text("reviews-manage")));
         let approve = (campaign.held_item_count != 0)
             .then(|| ActionButton::new(lang.text("reviews-approve") + "…", "approve", &id));
-        let cancel = ActionButton::new(lang.text("reviews-cancel") + "…", "cancel", &id);
-        parts.push(PanelPart::Buttons(approve.into_iter().chain([cancel]).collect()));
+        parts.extend(approve.map(|button| PanelPart::Buttons(vec![button])));
         parts
             .push(PanelPart::Form(PanelForm::post(request, "extend", ends, "reviews-extend").with_hidden("name", &id)));
+        let cancel = ActionButton::new(lang.text("reviews-cancel") + "…", "cancel", &id);
+        parts.push(PanelPart::DangerZone(lang.text("reviews-cancel-text"), cancel));
     }
     parts
 }
@@ -155,7 +157,8 @@ fn build_buttons(request: &AuthenticatedRequest, id: &str, items: &ReportTable, 
         ("reviews-revoke", "withdraw", decision != "withdrawn"),
     ];
     let buttons = offered.into_iter().filter(|(.., is_offered)| *is_offered).map(|(key, action, _)| {
-        ActionButton::new(request.lang().text(key), action, id).with_target(&format!("{holder_name} {role}"), &fields)
+        ActionButton { is_destructive: action == "withdraw", ..ActionButton::new(request.lang().text(key), action, id) }
+            .with_target(&format!("{holder_name} {role}"), &fields)
     });
     TableCell::buttons(buttons.collect())
 }

@@ -14,10 +14,15 @@ pub(super) fn describe_section(lang: Lang, section: &str, realm: &StoredRecord<R
     let row = &realm.row;
     Ok(match section {
         "name" => lang.with("settings-name-now", "name", organisation_name(realm)),
-        "help" => match [&row.support_mail, &row.support_url].into_iter().find(|to| !to.is_empty()) {
-            Some(to) => lang.with("settings-help-now", "to", to.as_str()),
-            None => lang.text("settings-help-none"),
-        },
+        "help" => {
+            let contacts: Vec<_> =
+                [row.support_url.as_str(), row.support_mail.as_str()].into_iter().filter(|to| !to.is_empty()).collect();
+            if contacts.is_empty() {
+                lang.text("settings-help-none")
+            } else {
+                lang.with("settings-help-now", "to", contacts.join(", "))
+            }
+        }
         "joining" => lang.text(match row.registration()? {
             RegistrationMode::Off => "settings-registration-off-hint",
             RegistrationMode::Approval => "settings-registration-approval-hint",

@@ -92,6 +92,7 @@ pub(super) async fn require_confirmation(
         item,
         text: vec![plain(&lang.text(description_key))],
         submit: lang.text(submit_key),
+        is_destructive: true,
         action: action.to_owned(),
         fields: vec![(field.0.to_owned(), field.1.to_owned())],
         confirmation_value: action.to_owned(),

@@ -46,6 +46,7 @@ invite-list-size = Geben Sie 1 bis { $count } Adressen ein. Für mehr Personen e
 invite-choose-group = Wählen Sie mindestens eine Gruppe.
 invite-group-denied = Sie können nicht in diese Gruppen einladen. Wenden Sie sich an einen Administrator.
 invite-group-deleted = Gruppe gelöscht
+invite-sent-count = Verschickte Einladungen: { $count }
 invite-results = Ergebnisse
 invite-result-invited = Eingeladen
 invite-result-pending = Bereits eingeladen

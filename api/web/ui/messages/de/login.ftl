@@ -29,4 +29,5 @@ logout-redirect-rejected = Sie kehren danach nicht zur Anwendung zurück, weil i
 logout-submit = Abmelden
 logout-stay = Angemeldet bleiben
 login-organisation = Weiter mit meiner Organisation
+login-organisation-hint = Geben Sie dafür nur Ihre E-Mail-Adresse ein.
 login-no-organisation = Geben Sie Ihre E-Mail-Adresse bei einer Organisation ein, die hier angeschlossen ist.

@@ -18,10 +18,10 @@ menu-search-submit = Suchen
 
 outcome-undo = Rückgängig machen
 
-question-back = Zurück
+question-back = Abbrechen
 
 kept-title = Sie wurden abgemeldet
-kept-text = Es wurde noch nichts gespeichert. Was Sie eingegeben haben, ist noch da.
+kept-text = Es wurde noch nichts gespeichert. Was Sie eingegeben haben, ist noch da. Melden Sie sich zuerst an und kehren Sie dann zu diesem Tab zurück.
 kept-too-long = Es wurde nichts gespeichert, und Ihre Eingabe war zu lang, um sie aufzubewahren. Bitte melden Sie sich an und geben Sie sie erneut ein.
 kept-login = In einem neuen Tab anmelden
 kept-on = Zurück zum Formular

@@ -80,6 +80,7 @@ policy-done-deleted = Gelöscht: { $rule }
 policy-gone = Das war schon gelöscht.
 
 # Confirmation before a scope policy is deleted.
+policy-delete-effect = Das kann ändern, welchen Zugriff Anwendungen künftig erhalten.
 policy-delete-title = Diese Richtlinie löschen?
 policy-loses =
     { $count ->
@@ -145,6 +146,7 @@ policy-exchange-but = Nicht für { $what }.
 policy-exchange-nothing = Für gar keine Berechtigung.
 policy-exchange-search = Anwendung oder Berechtigung
 policy-exchange-none = Es gibt noch keine Richtlinie, daher wird kein Token getauscht.
+policy-exchange-heading = Richtlinie für den Token-Austausch
 policy-exchange-new-title = Neue Token-Tausch-Richtlinie
 policy-exchange-to = Tauschende Anwendung
 policy-exchange-to-hint = Der Dienst, der die Tokens erhält. Leer lassen für jede Anwendung.

@@ -207,7 +207,7 @@ settings-address = Issuer-URL
 settings-password-length = Mindestlänge
 settings-password-length-hint = 8 bis 64 Zeichen. Bestehende Passwörter gelten weiter.
 settings-invalid-length = Geben Sie eine Zahl von 8 bis 64 ein.
-settings-password-pattern = Erforderliches Muster
+settings-password-pattern = Passwortmuster
 settings-password-pattern-hint = Ein regulärer Ausdruck für das ganze Passwort. Zum Beispiel verlangt .*[0-9].* eine Ziffer.
 settings-invalid-pattern = Geben Sie einen gültigen regulären Ausdruck mit höchstens 512 Bytes und ohne Lookaheads ein.
 

@@ -196,12 +196,12 @@ group-page-delete-links = These invitation links stop working: { $list }.
 group-page-delete-members =
     { $count ->
         [0] It has no members.
-        [one] It has 1 member. The account stays.
-       *[other] It has { $number } members. Their accounts stay.
+        [one] It has 1 member, whose account is kept.
+       *[other] It has { $number } members, whose accounts are kept.
     }
 group-page-delete-many =
     { $count ->
-       *[other] It has more than { $number } members. Their accounts stay.
+       *[other] It has more than { $number } members, whose accounts are kept.
     }
 group-page-delete-below =
     { $count ->

@@ -46,6 +46,7 @@ invite-list-size = Enter 1 to { $count } addresses. For more people, create an i
 invite-choose-group = Select at least one group.
 invite-group-denied = You can’t invite users to these groups. Ask an administrator.
 invite-group-deleted = Group deleted
+invite-sent-count = Invitations sent: { $count }
 invite-results = Results
 invite-result-invited = Invited
 invite-result-pending = Already invited

@@ -29,4 +29,5 @@ logout-redirect-rejected = You will not return to the application afterwards, be
 logout-submit = Sign out
 logout-stay = Stay signed in
 login-organisation = Continue with my organisation
+login-organisation-hint = For this, enter only your email address.
 login-no-organisation = Enter your email address at a connected organisation.

@@ -18,10 +18,10 @@ menu-search-submit = Search
 
 outcome-undo = Undo
 
-question-back = Back
+question-back = Cancel
 
 kept-title = You have been signed out
-kept-text = Nothing was saved yet. What you typed is still here.
+kept-text = Nothing was saved yet. What you typed is still here. Sign in first, then return to this tab.
 kept-too-long = Nothing was saved, and your input was too long to keep. Please sign in and enter it again.
 kept-login = Sign in (opens a new tab)
 kept-on = Back to the form

@@ -80,6 +80,7 @@ policy-done-deleted = Deleted: { $rule }
 policy-gone = It has already been deleted.
 
 # Confirmation before a scope policy is deleted.
+policy-delete-effect = This can change the access that applications get from now on.
 policy-delete-title = Delete this policy?
 policy-loses =
     { $count ->
@@ -145,6 +146,7 @@ policy-exchange-but = Not for { $what }.
 policy-exchange-nothing = No scope is permitted.
 policy-exchange-search = Application or scope
 policy-exchange-none = There is no policy yet, so no token is exchanged.
+policy-exchange-heading = Token exchange policy
 policy-exchange-new-title = New token exchange policy
 policy-exchange-to = Exchanging application
 policy-exchange-to-hint = The service that receives the tokens. Leave empty for any application.

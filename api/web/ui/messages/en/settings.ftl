@@ -207,7 +207,7 @@ settings-address = Issuer URL
 settings-password-length = Minimum length
 settings-password-length-hint = 8 to 64 characters. Existing passwords keep working.
 settings-invalid-length = Enter a number from 8 to 64.
-settings-password-pattern = Required pattern
+settings-password-pattern = Password pattern
 settings-password-pattern-hint = A regular expression for the whole password. For example, .*[0-9].* requires a digit.
 settings-invalid-pattern = Enter a valid regular expression of at most 512 bytes, without lookaheads.
 

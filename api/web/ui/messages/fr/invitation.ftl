@@ -46,6 +46,7 @@ invite-list-size = Saisissez de 1 à { $count } adresses. Au-delà, créez un li
 invite-choose-group = Sélectionnez au moins un groupe.
 invite-group-denied = Vous ne pouvez pas inviter dans ces groupes. Contactez un administrateur.
 invite-group-deleted = Groupe supprimé
+invite-sent-count = Invitations envoyées : { $count }
 invite-results = Résultats
 invite-result-invited = Invitation envoyée
 invite-result-pending = Invitation déjà envoyée

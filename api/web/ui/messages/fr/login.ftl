@@ -29,4 +29,5 @@ logout-redirect-rejected = Vous ne reviendrez pas à l’application, car son ad
 logout-submit = Se déconnecter
 logout-stay = Garder la session ouverte
 login-organisation = Continuer avec mon organisation
+login-organisation-hint = Pour cela, saisissez seulement votre adresse e-mail.
 login-no-organisation = Saisissez votre adresse e-mail dans une organisation reliée ici.

@@ -18,10 +18,10 @@ menu-search-submit = Chercher
 
 outcome-undo = Annuler
 
-question-back = Retour
+question-back = Annuler
 
 kept-title = Votre session est terminée
-kept-text = Rien n’a encore été enregistré. Votre saisie est toujours là.
+kept-text = Rien n’a encore été enregistré. Votre saisie est toujours là. Connectez-vous d’abord, puis revenez à cet onglet.
 kept-too-long = Rien n’a été enregistré, et votre saisie était trop longue pour être conservée. Connectez-vous et recommencez.
 kept-login = Se connecter dans un nouvel onglet
 kept-on = Revenir au formulaire

@@ -80,6 +80,7 @@ policy-done-deleted = Règle supprimée : { $rule }
 policy-gone = Elle était déjà supprimée.
 
 # Confirmation before a scope policy is deleted.
+policy-delete-effect = Cela peut modifier les accès que les applications obtiendront.
 policy-delete-title = Supprimer cette politique ?
 policy-loses =
     { $count ->
@@ -145,6 +146,7 @@ policy-exchange-but = Pas pour { $what }.
 policy-exchange-nothing = Pour aucun scope.
 policy-exchange-search = Application ou scope
 policy-exchange-none = Il n’y a pas encore de politique ; aucun jeton n’est donc échangé.
+policy-exchange-heading = Règle d’échange de jetons
 policy-exchange-new-title = Nouvelle politique d’échange de jetons
 policy-exchange-to = Application qui échange
 policy-exchange-to-hint = Le service qui reçoit les jetons. Laissez vide pour toute application.

@@ -207,7 +207,7 @@ settings-address = URL de l’émetteur (issuer)
 settings-password-length = Longueur minimale
 settings-password-length-hint = De 8 à 64 caractères. Les mots de passe existants restent valables.
 settings-invalid-length = Saisissez un nombre de 8 à 64.
-settings-password-pattern = Motif exigé
+settings-password-pattern = Motif du mot de passe
 settings-password-pattern-hint = Une expression régulière pour tout le mot de passe. Par exemple, .*[0-9].* exige un chiffre.
 settings-invalid-pattern = Saisissez une expression régulière valide de 512 octets au plus, sans lookahead.
 

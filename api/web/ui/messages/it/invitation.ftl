@@ -46,6 +46,7 @@ invite-list-size = Servono da 1 a { $count } indirizzi. Per più persone convien
 invite-choose-group = Occorre selezionare almeno un gruppo.
 invite-group-denied = Per invitare in questi gruppi occorre rivolgersi a un amministratore.
 invite-group-deleted = Gruppo eliminato
+invite-sent-count = Inviti spediti: { $count }
 invite-results = Risultati
 invite-result-invited = Invito inviato
 invite-result-pending = Invito già inviato

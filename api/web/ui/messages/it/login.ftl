@@ -29,4 +29,5 @@ logout-redirect-rejected = Non tornerà all’applicazione, perché il suo indir
 logout-submit = Esci
 logout-stay = Mantieni la sessione
 login-organisation = Continua con la mia organizzazione
+login-organisation-hint = In questo caso inserisca solo l’indirizzo e-mail.
 login-no-organisation = Scrivi il tuo indirizzo e-mail presso un’organizzazione collegata qui.

@@ -18,10 +18,10 @@ menu-search-submit = Cerca
 
 outcome-undo = Annulla
 
-question-back = Indietro
+question-back = Annulla
 
 kept-title = La Sua sessione è terminata
-kept-text = Non è stato ancora salvato nulla. Ciò che ha scritto è ancora qui.
+kept-text = Non è stato ancora salvato nulla. Ciò che ha scritto è ancora qui. Prima acceda, poi torni a questa scheda.
 kept-too-long = Non è stato salvato nulla e il testo era troppo lungo per essere conservato. Acceda e lo inserisca di nuovo.
 kept-login = Accedi in una nuova scheda
 kept-on = Torna al modulo

@@ -80,6 +80,7 @@ policy-done-deleted = Regola eliminata: { $rule }
 policy-gone = Era già stata eliminata.
 
 # Confirmation before a scope policy is deleted.
+policy-delete-effect = Può cambiare gli accessi che le applicazioni otterranno d’ora in poi.
 policy-delete-title = Eliminare questa policy?
 policy-loses =
     { $count ->
@@ -145,6 +146,7 @@ policy-exchange-but = Non per { $what }.
 policy-exchange-nothing = Per nessuno scope.
 policy-exchange-search = Applicazione o scope
 policy-exchange-none = Non c’è ancora nessuna policy, quindi non si scambia alcun token.
+policy-exchange-heading = Regola di scambio dei token
 policy-exchange-new-title = Nuova policy di scambio di token
 policy-exchange-to = Applicazione che scambia
 policy-exchange-to-hint = Il servizio che riceve i token. Lasci vuoto per qualsiasi applicazione.

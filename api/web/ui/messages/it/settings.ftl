@@ -207,7 +207,7 @@ settings-address = URL dell’issuer
 settings-password-length = Lunghezza minima
 settings-password-length-hint = Da 8 a 64 caratteri. Le password esistenti restano valide.
 settings-invalid-length = Inserisca un numero da 8 a 64.
-settings-password-pattern = Schema richiesto
+settings-password-pattern = Schema della password
 settings-password-pattern-hint = Un’espressione regolare per l’intera password. Ad esempio, .*[0-9].* richiede una cifra.
 settings-invalid-pattern = Inserisca un’espressione regolare valida di al massimo 512 byte, senza lookahead.
 

@@ -3,7 +3,7 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{AbortError, View};
+use raft_store_core::{AbortError, DAY_MS, Read as _, View};
 use woad_enrolment::group_request::display_name;
 use woad_enrolment::membership_expiry::{ExtendMembershipError, extend, list_expiring};
 use woad_http::page::{PageCall, PageErrorKind};
@@ -11,7 +11,7 @@ use woad_http::{Services, WithPath};
 use woad_identity::text::trim;
 use woad_identity::{GroupId, RecordKey as _, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::expiry_date::parse_end_of_day;
+use woad_ui::expiry_date::{format_last_day, parse_end_of_day};
 use woad_ui::menu::MenuSection;
 
 use crate::path::GroupPath;
@@ -126,7 +126,12 @@ fn build_page(
         rows: rows.collect(),
         has_more: expiring.count > page_size,
         end_time_input: FormInput {
-            value: form.get(EXPIRY_FIELD).unwrap_or_default().to_owned(),
+            // An empty date makes the memberships permanent, so it must not be the default.
+            value: if form.parameters().is_empty() {
+                format_last_day(view.now().0 + 365 * DAY_MS)
+            } else {
+                form.get(EXPIRY_FIELD).unwrap_or_default().to_owned()
+            },
             hint: lang.text("group-requests-ends-hint"),
             required: false,
             ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-ends-new"), "off").into_date()

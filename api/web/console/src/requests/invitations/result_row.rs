@@ -31,3 +31,7 @@ impl ResultRow {
         MARKUP_BYTES + escape_text(&self.address).len() + escape_text(&self.name).len()
     }
 }
+
+pub(super) fn count_invited(rows: &[ResultRow]) -> usize {
+    rows.iter().filter(|row| row.outcome == InviteOutcome::Invited).count()
+}

@@ -217,7 +217,7 @@ async fn build_inputs(request: &AuthenticatedRequest, action: UserAction) -> Res
     };
     form_inputs = form_inputs.into_iter().map(|input| input.with_submitted(request.form())).collect();
     if action == UserAction::GrantRole {
-        form_inputs.insert(1, FormInput { required: false, ..group_input::build(request, "user-role-group").await? });
+        form_inputs.insert(1, group_input::build(request, "user-role-group").await?.into_conditional());
     }
     for input in &mut form_inputs {
         // A radio group always has a selection.

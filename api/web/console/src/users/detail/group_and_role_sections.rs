@@ -60,7 +60,7 @@ pub(super) fn groups_section(
         rows.push(SectionRow {
             label: name.clone(),
             href: Some(format!("/groups/{group}")),
-            details: from.into_iter().chain(until).collect(),
+            details: from.into_iter().chain([until.unwrap_or_else(|| lang.text("user-no-expiry"))]).collect(),
             remove: (can_manage && has_row_buttons).then(leave_button),
             ..SectionRow::default()
         });

@@ -77,13 +77,12 @@ impl SummaryBuilder<'_, '_> {
             let seconds = until_ms.saturating_sub(self.view.now().0).div_ceil(1000);
             args.set("duration", time_format::format_duration(lang, seconds));
         }
-        let mut advice = Vec::new();
+        let mut advice = Vec::from_iter(advice_key.map(|key| lang.format(key, &args)));
         if let Some(failure) = self.latest_failures().next() {
             args.set("time", time_format::format_date_time(lang, failure.at_ms).text);
             args.set("reason", describe_failure(lang, failure));
             advice.push(lang.format("user-last-failure", &args));
         }
-        advice.extend(advice_key.map(|key| lang.format(key, &args)));
         Ok(SignInSummary {
             badge: self.verdict.to_badge(lang, &self.user.row, self.view.now().0),
             tone,

@@ -1,4 +1,4 @@
-//! Colours comments, keys and quoted values in settings and JSON.
+//! Colours comments, keys and quoted values in settings and JSON, and the values of options in commands.
 
 use askama::filters::Safe;
 use woad_ui::html::escape_text;
@@ -27,15 +27,30 @@ fn highlight_line(mut line: &str) -> String {
 }
 
 /// Returns the escaped text with markup for its colours.
-pub(super) fn highlight(text: impl AsRef<str>) -> Safe<String> {
+pub(crate) fn highlight(text: impl AsRef<str>) -> Safe<String> {
     let text = text.as_ref();
     let lines = text.lines().map(|line| if text.len() > MAX_BYTES { escape_text(line) } else { highlight_line(line) });
+    Safe(lines.collect::<Vec<_>>().join("\n"))
+}
+
+/// Like [`highlight`], for a shell command in which a value extends from `=` to the end of its line.
+pub(crate) fn highlight_command(text: impl AsRef<str>) -> Safe<String> {
+    let lines = text.as_ref().lines().map(|line| match line.split_once('=') {
+        Some((name, value)) => format!("{}={}", escape_text(name), span("v", value)),
+        None => escape_text(line),
+    });
     Safe(lines.collect::<Vec<_>>().join("\n"))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn values_of_a_command_are_coloured_and_escaped() {
+        let expected = format!("{0}=<span class=\"v\">{0}</span>\n{0}", escape_text("<a>"));
+        assert_eq!(highlight_command("<a>=<a>\n<a>").0, expected);
+    }
 
     #[test]
     fn all_text_is_kept_and_escaped() {
