@@ -229,7 +229,7 @@ async function manageApplication() {
 async function endAccess() {
   await open('Test User mira');
   await confirm('Revoke access of Data portal', 'Revoke');
-  await confirm('Sign out everywhere');
+  await confirm('Sign out everywhere…', 'Sign out everywhere');
   await says('All sessions and tokens were revoked.');
   await menu('Applications');
   await follow(/^Data portal/);

@@ -149,7 +149,8 @@ export async function signPolicy() {
   await admin.type({ 'Policy text': 'Protégez vos identifiants.\n'.repeat(1_800) });
   const message = await admin.field('Policy text').evaluate((field) => field.validationMessage);
   ensure(message.includes('48 KiB'), 'the browser would submit a text with too many bytes');
-  await admin.type({ 'Policy text': '# Scope\nUse the services **for research only**.\n\n# Rules\n1. Protect your credentials.\n2. Report incidents.' });
+  // Text from a PDF file has a form feed between its pages.
+  await admin.type({ 'Policy text': '# Scope\nUse the services **for research only**.\n\f# Rules\n1. Protect your credentials.\n2. Report incidents.' });
   await admin.push('Save');
   await admin.look('policy-confirmation');
   await admin.push('Ask all users to sign');

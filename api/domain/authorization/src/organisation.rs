@@ -104,7 +104,8 @@ pub fn set(
         }
         None => old.as_ref().map(|old| old.logo.clone()).unwrap_or_default(),
     };
-    if !row.logo.is_empty() {
+    // An earlier release may have stored a logo that would be rejected today.
+    if fields.logo.is_some() && !row.logo.is_empty() {
         realm::validate_logo(&row.logo).map_err(|error| AuthorizationError::invalid_field("logo", error))?;
     }
     if old.as_ref() == Some(&row) {
@@ -174,4 +175,31 @@ pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> Authorization
     }
     organisations.sort_by(|left, right| left.name.cmp(&right.name));
     Ok(organisations)
+}
+
+#[cfg(test)]
+mod tests {
+    use woad_identity::GroupId;
+    use woad_identity::users::group::{self, NewGroup};
+
+    use super::*;
+    use crate::testing::{Fixture, assert_rejected, root, vo};
+
+    #[test]
+    fn truncated_logo_is_rejected_unless_it_is_already_stored() {
+        let (fixture, id) = (Fixture::new(), GroupId([1; 16]));
+        let new = NewGroup { id, name: "partner".into(), ..NewGroup::default() };
+        fixture.run_operation(|tx| group::create(tx, &vo(), &new, &root()));
+        let logo = b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR\0\0\0\x01\0\0\0\x01".to_vec();
+        let stored = Organisation { name: "Partner".into(), logo: logo.clone(), ..Organisation::default() };
+        fixture.commit(|tx| {
+            tx.put::<Organisations>((vo(), id), stored.clone()).unwrap().unwrap();
+        });
+        let rename = |logo| {
+            let request = SetOrganisationRequest { name: "Partner Lab".into(), logo, ..Default::default() };
+            fixture.run(|tx| set(tx, &vo(), "partner", &request, &root()))
+        };
+        rename(None).unwrap();
+        assert_rejected(rename(Some(BASE64_STANDARD.encode(logo))), "incomplete");
+    }
 }

@@ -54,6 +54,8 @@ pub(crate) struct SignAupForm {
     pub(crate) action: &'static str,
     pub(crate) csrf: String,
     pub(crate) continuation: Option<String>,
+    /// The link back to the sign-in page, if signing is a step of a sign-in.
+    pub(crate) restart_url: Option<String>,
     /// The text that identifies the signing user.
     pub(crate) signer: Safe<String>,
     /// The deadline for signing, or the expiry of the last signature, as text.
@@ -74,6 +76,7 @@ impl SignAupForm {
             action,
             csrf: String::new(),
             continuation: None,
+            restart_url: None,
             signer: message_with_text(lang, "aup-signer", "user", &user.user_name),
             text: signature_status(lang, aup, user, now).text,
             version: aup.terms.effective_at_ms,

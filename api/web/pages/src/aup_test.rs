@@ -40,6 +40,7 @@ async fn sign_in_passes_the_aup_before_returning_to_client() {
     ] {
         assert!(page.contains_text(text), "{text}: {}", page.text);
     }
+    assert!(page.text.contains(&format!("href=\"/login?continue={request}\">Back to sign-in")));
     let policy = page.headers["content-security-policy"].to_str().unwrap();
     assert!(!policy.contains("form-action"), "the form must be able to redirect to the client: {policy}");
     let response = browser.submit_form("/login/rules", &page, &[]).await;

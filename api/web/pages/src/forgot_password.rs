@@ -35,6 +35,7 @@ struct ForgotPasswordPage {
     errors: FormErrors,
     csrf: String,
     login: FormInput,
+    sign_in_url: String,
 }
 
 /// Returns the page's URL with this username prefilled, or `None` if passwords cannot be reset by email.
@@ -52,7 +53,9 @@ async fn render(
 ) -> Result<Response, PageError> {
     let binding = page_request.bind_csrf().await?;
     let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
+    let target = page_request.view(Freshness::Local, |view| saved_target::load(page_request, view)).await?;
     let template = ForgotPasswordPage {
+        sign_in_url: target.map_or_else(|| "/login".to_owned(), |target| target.login_url()),
         error,
         errors,
         csrf: binding.token,

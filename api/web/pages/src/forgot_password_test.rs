@@ -125,10 +125,11 @@ async fn email_is_in_the_language_of_the_page() {
 }
 
 #[tokio::test]
-async fn password_reset_keeps_the_language_that_the_client_asked_for() {
+async fn password_reset_keeps_the_clients_request_and_language() {
     let fixture = fixture_with_email();
     let browser = fixture.browser();
     let start = format!("/forgotten?continue={}", fixture.continuation("rp", &[("ui_locales", "fr")]));
+    assert!(browser.get(&start).await.text.contains(&format!("href=\"{}\"", start.replace("forgotten", "login"))));
     let sent = browser.open_and_submit(&start, &[("username", "alice")]).await;
     let [link] = emailed_links(&fixture).try_into().unwrap();
     for path in [start.as_str(), sent.location(), &link] {

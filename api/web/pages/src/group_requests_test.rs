@@ -173,6 +173,30 @@ async fn whole_page_of_expiring_members_can_be_extended_and_the_rest_follow() {
 }
 
 #[tokio::test]
+async fn partial_extension_is_counted_and_names_the_latest_possible_day() {
+    let fixture = fixture_with_groups();
+    let production = GroupId([0x12; 16]);
+    let provenance = woad_identity::users::user::Provenance::Administrator;
+    let users = [(UserId([100; 16]), 40), (UserId([101; 16]), 4000)];
+    for (id, parent_days) in users {
+        woad_test_realm::TestRealm::insert_user(&fixture, id, &format!("guest{parent_days}"), "Guest", None);
+        for (group, days) in [(ATLAS, parent_days), (production, 1)] {
+            let expires_ms = woad_test_realm::NOW_MS + days * DAY_MS;
+            let period = Some(group::MembershipPeriod { expires_ms, ..group::MembershipPeriod::PERMANENT });
+            fixture.run_operation(|tx| group::add_member(tx, &vo(), id, group, period, provenance, &Caller::system()));
+        }
+    }
+    fixture.run_operation(|tx| group::add_manager(tx, &vo(), production, UserId([1; 16]), &Caller::system()));
+    let alice = fixture.signed_in("alice").await;
+    let path = format!("{PAGE}/{production}");
+    let csrf = alice.get(&path).await.field_value("csrf");
+    let [first, second] = users.map(|(id, _)| format!("person-{id}"));
+    let page = alice.post(&path, &[("csrf", &csrf), ("ends", "2030-01-01"), (&first, "true"), (&second, "true")]).await;
+    assert!(page.status == 400 && page.contains_text("were extended (1)"), "{}", page.text);
+    assert!(page.contains_text("Choose 24 February 2027 or earlier"), "{}", page.text);
+}
+
+#[tokio::test]
 async fn request_can_be_withdrawn() {
     let fixture = fixture_with_groups();
     let alice = fixture.signed_in("alice").await;

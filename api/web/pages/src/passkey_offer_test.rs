@@ -42,6 +42,18 @@ async fn skipping_the_offer_leads_to_the_application_and_it_does_not_return() {
 }
 
 #[tokio::test]
+async fn step_before_the_offer_keeps_the_language_that_the_client_asked_for() {
+    let fixture = Fixture::new();
+    set_aup(&fixture, SignatureRenewal::Immediately);
+    let browser = fixture.browser();
+    let continuation = fixture.continuation("rp", &[("ui_locales", "fr")]);
+    browser.jar.borrow_mut().insert("__Host-woad-return".to_owned(), continuation);
+    let chosen = choose_first_password(&fixture, &browser).await;
+    assert!(chosen.location().starts_with("/login/rules"));
+    assert!(browser.get(chosen.location()).await.text.contains("<html lang=\"fr\""));
+}
+
+#[tokio::test]
 async fn password_link_obeys_the_rules_of_every_sign_in() {
     let fixture = Fixture::new();
     require_for_all_users(&fixture);

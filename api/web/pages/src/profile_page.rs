@@ -31,6 +31,7 @@ struct ProfileFormPage {
     user_id: Option<String>,
     inputs: Vec<FormInput>,
     submit: String,
+    restart_url: Option<String>,
 }
 
 /// The texts and inputs of the profile page.
@@ -41,6 +42,8 @@ pub(crate) struct ProfilePageContent {
     /// The introductory text.
     pub(crate) text: Safe<String>,
     pub(crate) inputs: Vec<FormInput>,
+    /// The link back to the sign-in page, if the page is a step of a sign-in.
+    pub(crate) restart_url: Option<String>,
 }
 
 impl ProfilePageContent {
@@ -54,6 +57,7 @@ impl ProfilePageContent {
             csrf,
             user_id: None,
             inputs: self.inputs,
+            restart_url: self.restart_url,
             layout,
         }
     }

@@ -36,6 +36,7 @@ async fn newly_mandatory_fields_are_filled_in_before_returning_to_client() {
             && page.contains_text("Institute")
             && !page.contains_text("Telephone")
     );
+    assert!(page.text.contains(&format!("href=\"/login?continue={request}\">Back to sign-in")));
     let submit_profile = async |orcid: &str| {
         browser.open_and_submit("/login/profile", &[("affiliation", "<b>CERN"), ("attribute:orcid", orcid)]).await
     };

@@ -244,3 +244,14 @@ async fn member_who_registers_again_keeps_one_account() {
     assert_eq!(bob.emails.last().unwrap().value, "bl@lab.example");
     assert!(fixture.read_as_system(|seen| seen.user_by_name("blund")).is_none());
 }
+
+#[tokio::test]
+async fn registration_keeps_the_language_that_the_client_asked_for() {
+    let fixture = registration_fixture(SettingsPatch::default());
+    let browser = fixture.browser();
+    let start = format!("/register?continue={}", fixture.continuation("rp", &[("ui_locales", "fr")]));
+    let sent = fill_slowly(&fixture, &browser, &start, &MIRA).await;
+    for path in [start.as_str(), sent.location(), &latest_emailed_link(&fixture)] {
+        assert!(browser.get(path).await.text.contains("<html lang=\"fr\""), "{path}");
+    }
+}

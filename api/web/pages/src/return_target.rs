@@ -146,9 +146,15 @@ impl ReturnTarget {
         ClientId::parse(self.request()?.request.client_id()).ok()
     }
 
-    /// Returns the languages that the client requested.
+    /// Returns the languages that the client requested. A page that leads on to a client has them in its URL.
     pub(crate) fn ui_locales(&self) -> Option<&str> {
-        self.request().and_then(|pending| pending.request.ui_locales())
+        match self {
+            Self::Authorization(pending) => pending.request.ui_locales(),
+            Self::Page { path_and_query, .. } => {
+                path_and_query.split(['?', '&']).find_map(|parameter| parameter.strip_prefix("ui_locales="))
+            }
+            Self::Device { .. } => None,
+        }
     }
 
     /// Returns the encoded continuation, which is URL-safe.

@@ -43,6 +43,18 @@ for (const button of navigator.clipboard ? document.querySelectorAll('button[dat
   });
 }
 
+// Text copied from a PDF file or a word processor has page and line breaks that the server rejects as control characters.
+const OTHER_BREAKS = /[\v\f\x85\u2028\u2029]/g;
+for (const field of document.querySelectorAll('textarea')) {
+  field.addEventListener('input', () => {
+    const text = field.value.replace(OTHER_BREAKS, '\n');
+    if (text === field.value) return;
+    const caret = field.selectionEnd;
+    field.value = text;
+    field.setSelectionRange(caret, caret);
+  });
+}
+
 // Reports an oversized text or file at its field, so that the form is not lost. Without this script, the server rejects it.
 for (const field of document.querySelectorAll('[data-max-bytes]')) {
   const validate = () => {

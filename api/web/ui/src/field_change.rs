@@ -59,7 +59,8 @@ fn matches_original(original: &str, value: &str) -> bool {
 }
 
 /// Trims the text and normalizes line endings, which browsers submit as CRLF.
-pub(crate) fn normalize(text: &str) -> String {
+#[must_use]
+pub fn normalize(text: &str) -> String {
     trim(text).replace("\r\n", "\n")
 }
 

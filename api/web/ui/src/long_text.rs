@@ -152,7 +152,9 @@ impl FormInput {
     fn compress_text(&mut self, lang: Lang) {
         // Behind a placeholder, such a text could be neither saved nor shortened.
         if let Some(limit) = self.max_bytes.filter(|limit| normalize(&self.value).len() > *limit) {
-            self.discard_text(lang);
+            self.value.clear();
+            // An empty field would delete a stored text.
+            self.required |= self.original_value.is_some();
             self.hint = lang.with("common-long-text-shorten", "size", limit / 1024);
         } else if let Some(compressed) = compress(&self.value).filter(|_| self.compressed_value.is_none()) {
             let label = lang.with("common-long-text", "size", self.value.len().div_ceil(1024));

@@ -208,6 +208,7 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
     let Some((sentence, revision, _)) = load_policy(&request, id).await? else {
         return redirect_not_found(&request).await;
     };
+    let sentence = append_scopes(lang, sentence, &fields);
     let outcome = FlashMessage::success(lang.with("policy-done", "rule", strip_html(&sentence)));
     request
         .redirect_with_outcome(
@@ -219,6 +220,11 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
             ),
         )
         .await
+}
+
+/// Appends the scopes to which a policy is limited to the sentence that describes it.
+fn append_scopes(lang: Lang, sentence: String, fields: &ExchangePolicyFields) -> String {
+    [vec![sentence], describe_scopes(lang, fields, ListedScopes::First)].concat().join(" ")
 }
 
 fn list_facts(lang: Lang, fields: &ExchangePolicyFields) -> Vec<(String, Safe<String>)> {
@@ -269,6 +275,7 @@ pub(super) async fn delete(
     let Some((sentence, confirmation, fields)) = load_policy(&request, id).await? else {
         return redirect_not_found(&request).await;
     };
+    let sentence = append_scopes(lang, sentence, &fields);
     if request.is_redisplay() || !request.has_confirmed(&confirmation) {
         let effect = match fields.rule {
             PolicyRule::Permit => "policy-exchange-delete-may",

@@ -379,6 +379,7 @@ async fn exchange_policy_is_described_and_its_deletion_can_be_undone() {
     let deleted = ada.submit_form_to("/access/exchange", &list, "/access/exchange/1", &[]).await;
     let list = follow_redirect(&ada, deleted).await;
     assert!(list.contains_text("There is no policy yet, so no token is exchanged."));
+    assert!(page_text(&list).contains(&format!("Deleted: {sentence} Only for storage.read below /secret.")));
     let again = ada.submit_form_to("/access/exchange", &list, "/access/exchange/new", &[]).await;
     let list = follow_redirect(&ada, again).await;
     assert!(page_text(&list).contains(sentence) && page_text(&list).contains("Only for storage.read below /secret."));

@@ -100,12 +100,14 @@ fn describe_usage(
     // "Nobody uses it" already implies that no use is recorded.
     let says_nobody = has_users && matches!(users, ClientUserCount::Exact(0));
     let never_used = (!says_nobody).then(|| lang.text("client-page-page-never"));
+    let expires_ms = reader.registration(id)?.map_or(0, |registration| registration.expires_at_ms);
+    let is_kept = client::registration::has_administrator_decision(view, request.realm(), id)?;
     let sentences = [
         with_day("client-page-page-used", row.last_used_ms).or(never_used),
         has_users.then(|| format_user_count(lang, users)),
         row.approved_for_everybody.then(|| lang.text("client-page-page-approved")),
         row.dynamically_registered.then(|| lang.text("client-page-page-registered")),
-        reader.registration(id)?.and_then(|registration| with_day("client-page-page-ends", registration.expires_at_ms)),
+        with_day("client-page-page-ends", expires_ms).filter(|_| !is_kept),
     ];
     Ok(sentences.into_iter().flatten().filter(|sentence| !sentence.is_empty()).collect())
 }

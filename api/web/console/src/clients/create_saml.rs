@@ -60,13 +60,12 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         let (disclosure_settings, first) =
             first.into_iter().partition(|setting| matches!(setting.target, SettingTarget::Scope(_)));
         let build_input = |setting: ClientSetting| {
-            let input = setting.input(request.lang(), &setting.value(&defaults, profile));
-            FormInput {
-                original_value: None,
-                required: input.required || setting.matches_field("saml_metadata"),
-                ..input
+            let mut input = setting.input(request.lang(), &setting.value(&defaults, profile));
+            if setting.matches_field("saml_metadata") {
+                input.required = true;
+                input.hint = request.lang().text("clients-saml-metadata-new-hint");
             }
-            .with_submitted(request.form())
+            FormInput { original_value: None, ..input }.with_submitted(request.form())
         };
         let [mut primary_inputs, disclosure_inputs, advanced_inputs]: [Vec<_>; 3] =
             [first, disclosure_settings, advanced_settings]

@@ -78,6 +78,17 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn application_with_a_logo_is_not_announced_for_deletion() {
+        let fixture = fixture_with_sky();
+        fixture.set_client_expiry("sky", woad_test_realm::NOW_MS + raft_store_core::DAY_MS);
+        let ada = fixture.browser("ada");
+        let page = ada.get("/applications/sky").await;
+        assert!(page.contains_text("It will be deleted on"), "{}", page.text);
+        assert_eq!(fixture.upload_logo(&ada, PATH, &page.field_value("csrf"), PNG).await.status, 303);
+        assert!(!ada.get("/applications/sky").await.contains_text("It will be deleted on"));
+    }
+
+    #[tokio::test]
     async fn upload_needs_the_permission_and_a_csrf_token() {
         let fixture = fixture_with_sky();
         for browser in [fixture.browser("mira"), grant_to_ben(&fixture, Role::Reader)] {

@@ -123,7 +123,7 @@ async fn failed_delivery_is_explained_and_can_be_retried_and_resent() {
         "Retrying",
         "Queued",
         "Mira",
-        "\"type\": \"user.suspend\"",
+        "\"type\"</span>: <span class=\"v\">\"user.suspend\"",
     ] {
         assert!(page.contains_text(text), "{text}: {}", page.text);
     }

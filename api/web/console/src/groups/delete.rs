@@ -137,6 +137,7 @@ pub(super) async fn submit(
         let links = describe_invitation_links(&request, &targets).await?;
         let mut text = impact.paragraphs(lang);
         text.extend(notice.cascade.as_deref().map(plain));
+        text.insert(0, plain(&lang.text("group-page-delete-effect")));
         text.extend(links.as_deref().map(plain));
         let prompt = ConfirmationPrompt {
             title: lang.with("group-page-delete-title", "group", context.full_name.as_str()),

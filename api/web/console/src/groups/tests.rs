@@ -328,7 +328,8 @@ async fn group_is_renamed_moved_and_deleted_after_confirmation() {
     let delete = format!("{pulsars}/delete");
     let prompt = browser.submit_form_to(&pulsars, &page, &delete, &[]).await;
     assert!(
-        prompt.contains_text("It has 1 member, whose account is kept.") && prompt.contains_text("1 subgroup is deleted"),
+        prompt.contains_text("It has 1 member, whose account is kept.")
+            && prompt.contains_text("1 subgroup is deleted"),
         "{}",
         prompt.text
     );

@@ -163,7 +163,7 @@ fn format_time(lang: Lang, text: &str) -> Option<String> {
 }
 
 fn is_direct_grant(table: &ReportTable, row: &[Value]) -> bool {
-    matches!(cell_text(table, row, "kind").as_str(), "group" | "role" | "woad-role")
+    matches!(cell_text(table, row, "kind").as_str(), "role" | "woad-role")
         && cell_text(table, row, "by_group").is_empty()
 }
 
@@ -190,13 +190,12 @@ pub(crate) fn visible_columns(data: &ReportTable, hidden_columns: &[&str]) -> Ve
         matches!(name, "by_group" | "starts" | "ends")
             && data.rows.iter().all(|row| cell_text(data, row, name).is_empty())
     };
-    let mut names: Vec<_> =
-        data.columns.iter().filter(|name| !hidden_columns.contains(*name) && !is_blank(name)).collect();
+    let names = data.columns.iter().filter(|name| !hidden_columns.contains(*name) && !is_blank(name));
+    let mut columns: Vec<_> =
+        names.filter_map(|name| COLUMNS.iter().find(|(known, _)| known == name)).copied().collect();
     // On phones, the first column is the row's heading.
-    if let [first, second, ..] = names.as_mut_slice()
-        && **first == "kind"
-    {
-        std::mem::swap(first, second);
+    if matches!(columns.as_slice(), [("kind", _), _, ..]) {
+        columns.swap(0, 1);
     }
-    names.into_iter().filter_map(|name| COLUMNS.iter().find(|(known, _)| known == name)).copied().collect()
+    columns
 }

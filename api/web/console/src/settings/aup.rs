@@ -25,7 +25,7 @@ use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::{markdown, page, time_format};
 
-use super::aup_form::{TEXT, build_inputs, build_patch, to_form_errors};
+use super::aup_form::{TEXT, build_inputs, build_patch, check_text_length, to_form_errors};
 use super::summary;
 
 const PATH: &str = "/settings/rules";
@@ -70,7 +70,7 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         signed_in_user_id: request.user_id().to_string(),
         now: summary::describe_aup(lang, aup.as_ref()),
         due: aup.as_ref().map(describe_deadline),
-        preview: render_preview(lang, text),
+        preview: render_preview(lang, text).filter(|_| check_text_length(lang, request.form()).is_empty()),
         inputs,
         layout: PageLayout { failed, ..layout },
         errors,
@@ -88,7 +88,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Response, PageError> {
     let request = AuthenticatedRequest::for_form(services, call.page).await?;
     if request.is_redisplay() || request.form().get(ACTION_FIELD) == Some("preview") {
-        return render(&request, FormErrors::empty()).await;
+        return render(&request, check_text_length(request.lang(), request.form())).await;
     }
     if request.form().get(ACTION_FIELD) == Some(REMOVE) { remove(&request).await } else { save(&request).await }
 }

@@ -6,7 +6,7 @@ use woad_identity::lifecycle::aup::{
 };
 use woad_identity::text::trim;
 use woad_ui::expiry_date::parse_end_of_day;
-use woad_ui::field_change::FieldChange;
+use woad_ui::field_change::{FieldChange, normalize};
 use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
@@ -136,4 +136,13 @@ pub(super) fn to_form_errors(lang: Lang, error: AupError) -> FormErrors {
         ) => (DAYS, "settings-invalid-days"),
     };
     FormErrors::single(field, lang.text(key))
+}
+
+/// Returns an error if the submitted text is too long to be saved.
+pub(super) fn check_text_length(lang: Lang, form: &Form) -> FormErrors {
+    if normalize(form.get(TEXT).unwrap_or_default()).len() > MAX_TEXT_BYTES {
+        FormErrors::single(TEXT, lang.text("settings-aup-long"))
+    } else {
+        FormErrors::empty()
+    }
 }

@@ -335,9 +335,13 @@ async fn longest_aup_is_edited_on_pages_below_100_kib() {
 #[tokio::test]
 async fn aup_over_the_limit_must_be_shortened_and_gets_no_placeholder() {
     let fixture = ConsoleFixture::new();
-    for (bytes, is_shown) in [(50_000, true), (100_000, false)] {
+    for (bytes, is_shown, action) in
+        [(50_000, true, ""), (50_000, true, "preview"), (100_000, false, ""), (100_000, false, "preview")]
+    {
         let text = "a".repeat(bytes);
-        let page = fixture.browser("ada").open_and_submit("/settings/rules", &[("lines-text", &text)]).await;
+        let page =
+            fixture.browser("ada").open_and_submit("/settings/rules", &[("lines-text", &text), ("act", action)]).await;
+        assert!(!page.contains_text("The preview ends here."));
         assert!(page.status == 400 && page.contains_text("longer than 48 KiB") && !page.contains_text("woad:text"));
         assert_eq!((page.text.contains(&text), page.contains_text("paste it again")), (is_shown, !is_shown));
     }
@@ -354,4 +358,18 @@ async fn only_a_template_without_its_link_gets_a_warning() {
     let saved =
         browser.open_and_submit("/settings/mails/forgotten-password/it", &[("lines-text", "Subject: a\n\nb")]).await;
     assert!(follow_redirect(&browser, &saved).await.1.contains_text(warning));
+}
+
+#[tokio::test]
+async fn rejected_text_is_explained() {
+    let fixture = ConsoleFixture::new();
+    let at_limit = format!("Subject: a\n\n{}", "b".repeat(16 * 1024 - 12));
+    for (path, text, cause) in [
+        ("/settings/mails/forgotten-password/en", at_limit.as_str(), "Shorten this text to less than 16 KiB."),
+        ("/settings/rules", "Be\u{200b} kind.", "The text contains invisible characters."),
+        ("/settings/rules", "Be\u{1b} kind.", "control characters in pasted text"),
+    ] {
+        let page = fixture.browser("ada").open_and_submit(path, &[("lines-text", text)]).await;
+        assert!(page.status == 400 && page.contains_text(cause), "{path}: {}", page.text);
+    }
 }

@@ -6,7 +6,9 @@ use raft_store_core::Read as _;
 use woad_identity::authentication::signin::SignInFailure;
 use woad_identity::events::rejection::{self, FlushKind, ProcessRun, RejectionCounter};
 use woad_identity::users::admin_role::{self, Role, RoleHolder};
-use woad_identity::users::user::{LinkedIdentity, Provenance};
+use woad_identity::users::user::{
+    CertificateIdentity, LinkedIdentity, NewCertificate, NewSshKey, Provenance, SshPublicKey,
+};
 use woad_identity::users::{group, user};
 use woad_identity::{Caller, UserId};
 use woad_ui::form_fields::ACTION_FIELD;
@@ -163,4 +165,38 @@ async fn revoking_a_permanent_manager_role_announces_no_sign_out() {
     assert!(prompt.contains_text("stay signed in"), "{}", prompt.text);
     assert_eq!(ada.submit_form(&user_url(BEN), &prompt, &[]).await.status, 303);
     assert_eq!(ben.get("/home").await.status, 200);
+}
+
+#[tokio::test]
+async fn confirmation_names_the_credential_or_consent_that_is_removed() {
+    let fixture = ConsoleFixture::new();
+    let link = LinkedIdentity {
+        kind: 1,
+        issuer: "https://uni.example".into(),
+        subject: "m-17".into(),
+        ..LinkedIdentity::default()
+    };
+    fixture
+        .run_operation(|tx| user::link_identity(tx, &vo(), MIRA, &link, Provenance::Administrator, &Caller::system()));
+    let identity = CertificateIdentity::from_names("CN=Mira,O=Example", "CN=Example CA").unwrap();
+    let certificate = NewCertificate { identity, label: "Grid".into(), primary: false };
+    fixture.run_operation(|tx| {
+        user::add_certificate(tx, &vo(), MIRA, &certificate, Provenance::Administrator, &Caller::system())
+    });
+    let key = SshPublicKey::parse("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ7MFgvCP0NJDDlWSxZMhOgJ+xKtIjYjRgVgmLyHzq8p");
+    let key = NewSshKey { key: key.unwrap(), label: "Laptop".into(), primary: false };
+    fixture.run_operation(|tx| user::add_ssh_key(tx, &vo(), MIRA, &key, Provenance::Administrator, &Caller::system()));
+    fixture.insert_robot_client();
+    fixture.grant_profile_consent(MIRA, &woad_identity::ClientId::parse("robot").unwrap());
+    let ada = fixture.browser("ada");
+    let page = ada.get(&user_url(MIRA)).await;
+    for (button, item) in [
+        ("Unlink m-17", "https://uni.example"),
+        ("Unlink Grid", "CN=Example CA"),
+        ("Unlink Laptop", "SHA256:"),
+        ("Revoke access of A robot", "A robot"),
+    ] {
+        let prompt = press(&ada, &page, button).await;
+        assert!(prompt.text.contains("confirmation-item") && prompt.contains_text(item), "{}", prompt.text);
+    }
 }

@@ -167,6 +167,7 @@ async fn render(
         return Err(request.page.fail(PageErrorKind::Forbidden));
     }
     let page = ProfilePageContent {
+        restart_url: None,
         title: "profile-title",
         submit: "profile-save",
         text: message_with_text(lang, "profile-text", "organisation", &layout::organisation_name(realm)),

@@ -53,7 +53,8 @@ pub(crate) fn find_target(
         Some(target) => target.continuation().to_owned(),
         None => ReturnTarget::create_page_continuation(read, &realm.key, "/")?,
     };
-    let url = format!("/login/passkey/offer?continue={next}");
+    let language = target.and_then(ReturnTarget::ui_locales).map_or("", |_| page_request.lang.tag());
+    let url = woad_ui::urls::build("/login/passkey/offer", &[("continue", next.as_str()), ("ui_locales", language)]);
     ReturnTarget::open(read, realm, &ReturnTarget::create_page_continuation(read, &realm.key, &url)?)
 }
 

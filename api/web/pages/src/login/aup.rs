@@ -43,6 +43,7 @@ async fn render_form(
     let form = SignAupForm {
         // The form is bound to this sign-in, because another user may start one in the same browser.
         csrf: page_request.bind_csrf_to(&step.token).await?.token,
+        restart_url: Some(step.restart_url()),
         ..SignAupForm::new(page_request.lang, PATH, &step.pending.user.row, aup, *now)
     };
     render(page_request, aup, Ok(form), status, error, request.is_some_and(|request| request.redirects_to_client)).await

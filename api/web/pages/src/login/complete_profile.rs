@@ -54,6 +54,7 @@ async fn render(
             &layout::organisation_name(&page_request.call.realm),
         ),
         inputs: step.details.iter().map(build_field_input).collect(),
+        restart_url: Some(step.restart_url()),
     };
     let binding = page_request.bind_csrf_to(&step.token).await?;
     let redirects_to_client = request.is_some_and(|request| request.redirects_to_client);

@@ -42,6 +42,12 @@ impl<T: Send> PendingStep<T> {
         prepare_step_page(page_request, lookup.as_ref().and_then(|step| step.next.as_ref()));
         Ok(lookup)
     }
+
+    /// Returns the URL at which the user starts again, for example as another user, with the same destination.
+    pub(super) fn restart_url(&self) -> String {
+        // Without a parameter, the sign-in page would redirect a browser that still has a session.
+        self.next.as_ref().map_or_else(|| "/login?done=restart".to_owned(), ReturnTarget::login_url)
+    }
 }
 
 /// Applies the language that the client asked for, and tells a user who comes from a password link that it has worked.

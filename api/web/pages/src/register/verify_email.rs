@@ -21,7 +21,7 @@ use super::status;
 use crate::error::PageError;
 use crate::page_request::PageRequest;
 use crate::path::TokenPath;
-use crate::{emailed_link, language_switcher, page};
+use crate::{emailed_link, language_switcher, page, saved_target};
 
 /// The field of the button with which an existing member claims the registration request.
 const CLAIM_FIELD: &str = "mine";
@@ -56,7 +56,8 @@ pub(crate) async fn show(
     if let Some(switched) = language_switcher::handle_switch(&call) {
         return Ok(switched);
     }
-    let page_request = PageRequest::new(services, call);
+    let mut page_request = PageRequest::new(services, call);
+    saved_target::apply_language(&mut page_request).await?;
     let (_, linked) = load_registration(&page_request, &path).await?;
     status::render(&page_request, &linked, StatusCode::OK, None).await
 }
@@ -66,7 +67,8 @@ pub(crate) async fn submit(
     services: Services,
     WithPath(call, path): WithPath<PageCall, TokenPath>,
 ) -> Result<Response, PageError> {
-    let page_request = PageRequest::new(services, call);
+    let mut page_request = PageRequest::new(services, call);
+    saved_target::apply_language(&mut page_request).await?;
     let (hash, linked) = load_registration(&page_request, &path).await?;
     if !page_request.view(Freshness::Local, |view| page_request.call.has_valid_csrf(view)).await? {
         let error = Some(page_request.lang.text("register-expired"));

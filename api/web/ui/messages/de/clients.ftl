@@ -210,6 +210,7 @@ clients-saml-ours = Metadaten des Identity-Providers
 clients-saml-entity = Entity-ID des Service-Providers
 clients-saml-created = Die Anwendung ist hinzugefügt. Geben Sie ihr nun unsere Metadaten.
 clients-saml-metadata = Metadaten des Service-Providers
+clients-saml-metadata-new-hint = Fügen Sie das Metadaten-XML der Anwendung ein. Es enthält ihre Adressen und Zertifikate.
 clients-saml-metadata-hint = Fügen Sie das XML ein, das die Anwendung anbietet. Es ersetzt die bisher bekannten Adressen und Zertifikate. Bleibt das Feld leer, behält eine bestehende Anwendung ihre Metadaten.
 clients-saml-name = NameID-Format
 clients-saml-name-hint = Die NameID in Assertions. Wählen Sie nur eine, wenn die Anwendung sie braucht.

@@ -192,6 +192,7 @@ group-page-move-members = Diese Gruppe hat zu viele Mitglieder, um sie auf einma
 
 group-page-delete = { $group } löschen
 group-page-delete-title = { $group } löschen?
+group-page-delete-effect = Die Gruppe und ihre Mitgliedschaften werden gelöscht. Das lässt sich nicht zurücknehmen.
 group-page-delete-links = Diese Einladungslinks funktionieren dann nicht mehr: { $list }.
 group-page-delete-members =
     { $count ->

@@ -9,6 +9,7 @@ login-or-provider = oder über Ihre Einrichtung
 login-rejected = Benutzername oder Passwort stimmen nicht, oder das Konto kann nicht benutzt werden.
 login-signed-out = Sie sind abgemeldet.
 login-password-set-step = Ihr Passwort ist gesetzt. Schließen Sie diesen Schritt ab, um die Anmeldung fortzusetzen.
+login-restart = Zurück zur Anmeldung
 login-password-set = Ihr Passwort ist gesetzt. Sie können sich jetzt damit anmelden.
 login-again = Bitte melden Sie sich noch einmal an, bevor Sie ändern, wie Sie sich anmelden.
 login-over = Die Anmeldung hat zu lange gedauert oder ist vorbei. Bitte beginnen Sie von vorn.

@@ -18,7 +18,7 @@ menu-search-submit = Suchen
 
 outcome-undo = Rückgängig machen
 
-question-back = Abbrechen
+question-back = Zurück
 
 kept-title = Sie wurden abgemeldet
 kept-text = Es wurde noch nichts gespeichert. Was Sie eingegeben haben, ist noch da. Melden Sie sich zuerst an und kehren Sie dann zu diesem Tab zurück.

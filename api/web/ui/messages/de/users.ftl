@@ -33,6 +33,7 @@ users-group-filter = Nach Gruppe filtern
 users-by-name = Sortiert nach Nachname
 users-by-expiry = Sortiert nach Ablaufdatum
 users-empty = Keine passenden Benutzer
+users-empty-category = Hier erscheinen Benutzer, die zur gewählten Kategorie und Gruppe passen.
 users-empty-hint = Versuchen Sie einen kürzeren Suchtext oder eine andere Kategorie.
 users-method = Anmeldung mit
 users-last-sign-in = Letzte Anmeldung

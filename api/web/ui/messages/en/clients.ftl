@@ -210,6 +210,7 @@ clients-saml-ours = Identity provider metadata
 clients-saml-entity = Service provider entity ID
 clients-saml-created = The application is added. Now give it our metadata.
 clients-saml-metadata = Service provider metadata
+clients-saml-metadata-new-hint = Paste the application’s metadata XML, which defines its endpoints and certificates.
 clients-saml-metadata-hint = Paste the application’s metadata XML, which defines its endpoints and certificates. If you leave it empty, an existing application keeps its metadata.
 clients-saml-name = NameID format
 clients-saml-name-hint = The NameID in assertions. Choose one only if the application needs it.

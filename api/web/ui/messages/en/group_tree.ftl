@@ -192,6 +192,7 @@ group-page-move-members = This group has too many members to be moved at once, o
 
 group-page-delete = Delete { $group }
 group-page-delete-title = Delete { $group }?
+group-page-delete-effect = The group and its memberships are deleted. This can't be undone.
 group-page-delete-links = These invitation links stop working: { $list }.
 group-page-delete-members =
     { $count ->

@@ -9,6 +9,7 @@ login-or-provider = or with your institution
 login-rejected = The username or password is incorrect, or the account cannot be used.
 login-signed-out = You are signed out.
 login-password-set-step = Your password is set. Complete this step to continue signing in.
+login-restart = Back to sign-in
 login-password-set = Your password is set. You can sign in with it now.
 login-again = Please sign in again before you change how you sign in.
 login-over = Your sign-in has expired. Please start again.

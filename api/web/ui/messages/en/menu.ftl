@@ -18,7 +18,7 @@ menu-search-submit = Search
 
 outcome-undo = Undo
 
-question-back = Cancel
+question-back = Back
 
 kept-title = You have been signed out
 kept-text = Nothing was saved yet. What you typed is still here. Sign in first, then return to this tab.

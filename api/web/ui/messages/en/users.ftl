@@ -33,6 +33,7 @@ users-group-filter = Filter by group
 users-by-name = Sort by last name
 users-by-expiry = Sort by expiry date
 users-empty = No matching users
+users-empty-category = Users appear here when they match the selected category and group.
 users-empty-hint = Try a shorter search text or another category.
 users-method = Signs in with
 users-last-sign-in = Last sign-in

@@ -217,6 +217,7 @@ clients-saml-ours = Métadonnées du fournisseur d’identité
 clients-saml-entity = Entity ID du fournisseur de service
 clients-saml-created = L’application est ajoutée. Donnez-lui maintenant nos métadonnées.
 clients-saml-metadata = Métadonnées du fournisseur de service
+clients-saml-metadata-new-hint = Collez le XML des métadonnées de l’application, qui définit ses adresses et ses certificats.
 clients-saml-metadata-hint = Collez le XML que l’application fournit. Il remplace les adresses et les certificats connus jusqu’ici. Si le champ reste vide, une application existante garde ses métadonnées.
 clients-saml-name = Format du NameID
 clients-saml-name-hint = Le NameID des assertions. N’en choisissez un que si l’application en a besoin.

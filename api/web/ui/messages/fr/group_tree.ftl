@@ -192,6 +192,7 @@ group-page-move-members = Ce groupe a trop de membres pour être déplacé d’u
 
 group-page-delete = Supprimer { $group }
 group-page-delete-title = Supprimer { $group } ?
+group-page-delete-effect = Le groupe et ses adhésions sont supprimés. C’est définitif.
 group-page-delete-links = Ces liens d’invitation cesseront de fonctionner : { $list }.
 group-page-delete-members =
     { $count ->

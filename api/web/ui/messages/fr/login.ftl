@@ -9,6 +9,7 @@ login-or-provider = ou avec votre établissement
 login-rejected = Le nom d’utilisateur ou le mot de passe est incorrect, ou ce compte ne peut pas être utilisé.
 login-signed-out = Votre session est terminée.
 login-password-set-step = Votre mot de passe est enregistré. Effectuez cette étape pour poursuivre la connexion.
+login-restart = Retour à la connexion
 login-password-set = Votre mot de passe est enregistré. Vous pouvez maintenant vous connecter.
 login-again = Connectez-vous de nouveau avant de modifier vos moyens de connexion.
 login-over = La connexion a pris trop de temps ou est terminée. Veuillez recommencer.

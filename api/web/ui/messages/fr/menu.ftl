@@ -18,7 +18,7 @@ menu-search-submit = Chercher
 
 outcome-undo = Annuler
 
-question-back = Annuler
+question-back = Retour
 
 kept-title = Votre session est terminée
 kept-text = Rien n’a encore été enregistré. Votre saisie est toujours là. Connectez-vous d’abord, puis revenez à cet onglet.

@@ -33,6 +33,7 @@ users-group-filter = Filtrer par groupe
 users-by-name = Trier par nom de famille
 users-by-expiry = Trier par date d’expiration
 users-empty = Aucun utilisateur correspondant
+users-empty-category = Les utilisateurs de la catégorie et du groupe choisis apparaîtront ici.
 users-empty-hint = Essayez un texte plus court ou une autre catégorie.
 users-method = Connexion par
 users-last-sign-in = Dernière connexion

@@ -217,6 +217,7 @@ clients-saml-ours = Metadati dell’identity provider
 clients-saml-entity = Entity ID del service provider
 clients-saml-created = L’applicazione è stata aggiunta. Ora le servono i nostri metadati.
 clients-saml-metadata = Metadati del service provider
+clients-saml-metadata-new-hint = Incolli l’XML dei metadati dell’applicazione, che ne definisce indirizzi e certificati.
 clients-saml-metadata-hint = Incollare l’XML offerto dall’applicazione. Sostituisce gli indirizzi e i certificati noti finora. Se il campo resta vuoto, un’applicazione esistente mantiene i suoi metadati.
 clients-saml-name = Formato del NameID
 clients-saml-name-hint = Il NameID nelle asserzioni. Sceglierne uno solo se l’applicazione lo richiede.

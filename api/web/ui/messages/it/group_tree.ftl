@@ -192,6 +192,7 @@ group-page-move-members = Questo gruppo ha troppi membri per essere spostato in 
 
 group-page-delete = Elimina { $group }
 group-page-delete-title = Eliminare { $group }?
+group-page-delete-effect = Il gruppo e le sue appartenenze vengono eliminati. È definitivo.
 group-page-delete-links = Questi link di invito smetteranno di funzionare: { $list }.
 group-page-delete-members =
     { $count ->

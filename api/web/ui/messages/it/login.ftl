@@ -9,6 +9,7 @@ login-or-provider = oppure con il suo istituto
 login-rejected = Il nome utente o la password non sono corretti, oppure l’account non può essere usato.
 login-signed-out = La sessione è terminata.
 login-password-set-step = La password è impostata. Completi questo passaggio per proseguire con l’accesso.
+login-restart = Torna all’accesso
 login-password-set = La password è impostata. Ora può usarla per accedere.
 login-again = Acceda di nuovo prima di modificare i Suoi modi di accesso.
 login-over = L’accesso ha richiesto troppo tempo o è terminato. Ricominci.

@@ -18,7 +18,7 @@ menu-search-submit = Cerca
 
 outcome-undo = Annulla
 
-question-back = Annulla
+question-back = Indietro
 
 kept-title = La Sua sessione è terminata
 kept-text = Non è stato ancora salvato nulla. Ciò che ha scritto è ancora qui. Prima acceda, poi torni a questa scheda.

@@ -33,6 +33,7 @@ users-group-filter = Filtra per gruppo
 users-by-name = Ordina per cognome
 users-by-expiry = Ordina per data di scadenza
 users-empty = Nessun utente corrispondente
+users-empty-category = Qui compaiono gli utenti della categoria e del gruppo selezionati.
 users-empty-hint = Provi un testo più breve o un’altra categoria.
 users-method = Accede con
 users-last-sign-in = Ultimo accesso

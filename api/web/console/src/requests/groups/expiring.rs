@@ -8,6 +8,7 @@ use woad_enrolment::group_request::display_name;
 use woad_enrolment::membership_expiry::{ExtendMembershipError, extend, list_expiring};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath};
+use woad_identity::access::Permission;
 use woad_identity::text::trim;
 use woad_identity::{GroupId, RecordKey as _, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
@@ -185,23 +186,50 @@ pub(crate) async fn submit(
     };
     let realm = request.realm();
     let caller = &request.caller;
-    let mut last_error = None;
-    for user in selected {
+    let mut failures = Vec::new();
+    for &user in &selected {
         let result = request.transact(|tx| extend(tx, realm, user, group, expiry_ms, caller)).await?;
-        if let Err(error) = result {
-            last_error = Some(error);
-        }
+        failures.extend(result.err().map(|error| (user, error)));
     }
-    let key = match last_error {
+    let message = match failures.last().map(|(_, error)| error) {
         None => return Ok(page::see_other(&format!("/requests/groups/{group}?done=extended"))),
-        Some(ExtendMembershipError::ParentExpiresEarlier) => "group-ends-above",
-        Some(ExtendMembershipError::NotLater | ExtendMembershipError::Membership(_)) => "group-ends-not-later",
-        Some(ExtendMembershipError::NotMember) => "group-ends-left",
+        Some(ExtendMembershipError::ParentExpiresEarlier) => {
+            let users: Vec<UserId> = failures.iter().map(|(user, _)| *user).collect();
+            match request.read(|view| find_latest_allowed_expiry(&request, view, group, &users)).await? {
+                Some(ms) => lang.with("group-ends-above-day", "day", time_format::format_expiry_date(lang, ms).text),
+                None => lang.text("group-ends-above"),
+            }
+        }
+        Some(ExtendMembershipError::NotLater | ExtendMembershipError::Membership(_)) => {
+            lang.text("group-ends-not-later")
+        }
+        Some(ExtendMembershipError::NotMember) => lang.text("group-ends-left"),
     };
-    render(
-        &request,
-        group,
-        ExpiringPageState { errors: FormErrors::single(EXPIRY_FIELD, lang.text(key)), ..bad_request },
-    )
-    .await
+    let extended = selected.len() - failures.len();
+    let notice = (extended > 0).then(|| lang.with("group-ends-partly", "count", extended));
+    let errors = FormErrors::single(EXPIRY_FIELD, message);
+    render(&request, group, ExpiringPageState { notice, errors, ..bad_request }).await
+}
+
+/// Returns the latest expiry that the parent group allows for all these users, or `None` if it would not extend all their
+/// memberships or the caller may not read them.
+fn find_latest_allowed_expiry(
+    request: &AuthenticatedRequest,
+    view: &View<'_>,
+    group: GroupId,
+    users: &[UserId],
+) -> Result<Option<u64>, AbortError> {
+    let (mut allowed, mut current) = (Vec::new(), Vec::new());
+    for &user in users {
+        let permission = Permission::ReadUserGroups(user);
+        if !request.has_permission(view, permission)? {
+            return Ok(None);
+        }
+        let reader = request.authorize_read(view, permission)?;
+        let Some(parent) = reader.group(group)?.and_then(|group| group.row.parent()) else { return Ok(None) };
+        allowed.extend(reader.membership(user, parent)?.map(|membership| membership.row.expires_ms));
+        current.extend(reader.membership(user, group)?.map(|membership| membership.row.expires_ms));
+    }
+    let latest = allowed.into_iter().filter(|ms| *ms != 0).min();
+    Ok(latest.filter(|latest| current.iter().all(|ms| ms < latest)))
 }

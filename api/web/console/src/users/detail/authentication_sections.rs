@@ -56,7 +56,7 @@ fn factors_row(request: &AuthenticatedRequest, view: &View<'_>, id: UserId) -> R
         return Ok(None);
     }
     let reset = is_allowed(request, view, Permission::ResetFactors(id))?
-        .then(|| SectionButton::user_action(lang.text("user-reset-factors"), id, UserAction::ResetFactors, &[]));
+        .then(|| SectionButton::user_action(lang.text("user-reset-factors") + "…", id, UserAction::ResetFactors, &[]));
     let mut details = describe_factors(lang, &factors);
     details.push(lang.with("factor-recovery-left", "count", factors.recovery_codes.len()));
     Ok(Some(SectionRow {
@@ -175,7 +175,7 @@ pub(super) fn sessions_row(
     let last =
         last.map(|timestamp| lang.with("user-last-login", "day", time_format::format_date(lang, timestamp.0).text));
     let end = (count > 0 && is_allowed(request, view, Permission::ManageSessions(id))?).then(|| {
-        SectionButton::user_action(lang.text("account-session-end-all"), id, UserAction::SignOutEverywhere, &[])
+        SectionButton::user_action(lang.text("account-session-end-all") + "…", id, UserAction::SignOutEverywhere, &[])
     });
     Ok(Some(SectionRow {
         label: lang.with("user-sessions", "count", count),

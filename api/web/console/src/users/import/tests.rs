@@ -142,6 +142,8 @@ async fn line_breaks_count_as_one_byte_and_an_oversized_list_stays_in_its_field(
     assert_eq!(paste(&ada, &format!("{header}{}", row.repeat(count))).await.status, 200);
     let rejected = paste(&ada, &format!("{header}{}last", row.repeat(count + 1))).await;
     assert!(rejected.status == 400 && rejected.text.contains("last</textarea>"));
+    let emptied = paste(&ada, &row.repeat(3 * count)).await.elements();
+    assert!(emptied.iter().all(|field| field.name != "textarea" || field.get("required").is_none()), "a file suffices");
 }
 
 #[tokio::test]
