@@ -53,9 +53,8 @@ async fn render(
 ) -> Result<Response, PageError> {
     let binding = page_request.bind_csrf().await?;
     let layout = page_request.view(Freshness::Local, |view| page_request.layout(view)).await?;
-    let target = page_request.view(Freshness::Local, |view| saved_target::load(page_request, view)).await?;
     let template = ForgotPasswordPage {
-        sign_in_url: target.map_or_else(|| "/login".to_owned(), |target| target.login_url()),
+        sign_in_url: saved_target::sign_in_url(page_request).await?,
         error,
         errors,
         csrf: binding.token,
@@ -96,7 +95,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     let message = PageMessage {
         title: lang.text("forgotten-sent-title"),
         text: vec![plain(&lang.text("forgotten-sent")), no_email_hint],
-        next: Some(("/login".to_owned(), lang.text("login-title"))),
+        next: Some((saved_target::sign_in_url(&page_request).await?, lang.text("login-title"))),
     };
     message::render(&page_request, StatusCode::OK, message).await
 }

@@ -129,9 +129,12 @@ async fn password_reset_keeps_the_clients_request_and_language() {
     let fixture = fixture_with_email();
     let browser = fixture.browser();
     let start = format!("/forgotten?continue={}", fixture.continuation("rp", &[("ui_locales", "fr")]));
-    assert!(browser.get(&start).await.text.contains(&format!("href=\"{}\"", start.replace("forgotten", "login"))));
     let sent = browser.open_and_submit(&start, &[("username", "alice")]).await;
     let [link] = emailed_links(&fixture).try_into().unwrap();
+    let sign_in_link = format!("href=\"{}\"", start.replacen("forgotten", "login", 1));
+    for path in [start.as_str(), sent.location()] {
+        assert!(browser.get(path).await.text.contains(&sign_in_link), "{path}");
+    }
     for path in [start.as_str(), sent.location(), &link] {
         assert!(browser.get(path).await.text.contains("<html lang=\"fr\""), "{path}");
     }

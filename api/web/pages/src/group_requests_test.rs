@@ -193,7 +193,8 @@ async fn partial_extension_is_counted_and_names_the_latest_possible_day() {
     let [first, second] = users.map(|(id, _)| format!("person-{id}"));
     let page = alice.post(&path, &[("csrf", &csrf), ("ends", "2030-01-01"), (&first, "true"), (&second, "true")]).await;
     assert!(page.status == 400 && page.contains_text("were extended (1)"), "{}", page.text);
-    assert!(page.contains_text("Choose 24 February 2027 or earlier"), "{}", page.text);
+    assert!(page.contains_text("Choose 23 February 2027 or earlier"), "{}", page.text);
+    assert_eq!(alice.post(&path, &[("csrf", &csrf), ("ends", "2027-02-23"), (&first, "true")]).await.status, 303);
 }
 
 #[tokio::test]

@@ -38,6 +38,12 @@ pub(crate) async fn apply_language(page_request: &mut PageRequest) -> Result<(),
     Ok(())
 }
 
+/// Returns the URL of the sign-in page that leads on to the destination.
+pub(crate) async fn sign_in_url(page_request: &PageRequest) -> Result<String, PageError> {
+    let target = page_request.view(Freshness::Local, |view| load(page_request, view)).await?;
+    Ok(target.as_ref().map_or_else(|| "/login".to_owned(), ReturnTarget::login_url))
+}
+
 /// Returns the continuation of the destination that [`load`] finds; empty if there is none.
 pub(crate) fn load_continuation(page_request: &PageRequest, read: &impl Read) -> Result<String, AbortError> {
     Ok(load(page_request, read)?.map(|target| target.continuation().to_owned()).unwrap_or_default())

@@ -230,6 +230,7 @@ fn find_latest_allowed_expiry(
         allowed.extend(reader.membership(user, parent)?.map(|membership| membership.row.expires_ms));
         current.extend(reader.membership(user, group)?.map(|membership| membership.row.expires_ms));
     }
-    let latest = allowed.into_iter().filter(|ms| *ms != 0).min();
+    // A date in the form stands for the following midnight.
+    let latest = allowed.into_iter().filter(|ms| *ms != 0).min().map(|ms| ms - ms % DAY_MS);
     Ok(latest.filter(|latest| current.iter().all(|ms| ms < latest)))
 }
