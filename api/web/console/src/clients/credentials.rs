@@ -82,10 +82,12 @@ fn list_facts(lang: Lang, client: &Client) -> Result<Vec<(&'static str, String)>
     let method = client.auth_method()?;
     let grants = GrantType::ALL.iter().filter(|grant| client.allows_grant(**grant));
     let grants: Vec<String> = grants.map(|grant| grant_label(lang, *grant)).collect();
-    let method_name = if method == AuthMethod::None {
-        lang.text("clients-method-none")
-    } else {
-        format!("{} {}", method.name(), client.certificate_name)
+    let method_name = match method {
+        AuthMethod::None => lang.text("clients-method-none"),
+        AuthMethod::ClientSecretBasic | AuthMethod::ClientSecretPost => {
+            format!("{} ({})", lang.text("clients-method-basic"), method.name())
+        }
+        _ => format!("{} {}", method.name(), client.certificate_name),
     };
     let mut facts = vec![("clients-method", method_name), ("client-keys-grants", grants.join(", "))];
     if client.allows_grant(GrantType::AuthorizationCode) {

@@ -176,6 +176,9 @@ pub(crate) fn display_cell(lang: Lang, table: &ReportTable, row: &[Value], colum
         }
         "user_name" if text.is_empty() => Some(cell_text(table, row, "user_id")),
         "through" if text.is_empty() && is_direct_grant(table, row) => Some(lang.text("report-direct")),
+        "through" if text.is_empty() && cell_text(table, row, "kind") == "group" => {
+            Some(lang.text("report-membership"))
+        }
         "last_used" if text.is_empty() => Some(lang.text("clients-never")),
         "day" | "starts" | "ends" | "created" | "last_used" | "answered" => format_time(lang, &text),
         "people" | "sign_ins" | "tokens" => text.parse().ok().map(|total| chart::format_total(lang, total)),

@@ -92,6 +92,7 @@ report-not-yet = Bisher nichts gefunden. Die Suche geht auf der nächsten Seite 
 report-choose = Treffen Sie oben eine Auswahl, um den Bericht zu sehen
 report-unused-clients-intro = Aktive Anwendungen ohne kürzlich ausgestelltes Token.
 report-direct = Direkte Zuweisung
+report-membership = Mitgliedschaft
 report-policy = Scope-Richtlinie { $id }
 report-json = Als JSON herunterladen
 report-days = Tage ohne Nutzung

@@ -92,6 +92,7 @@ report-not-yet = Nothing found so far. The search continues on the next page.
 report-choose = Make a selection above to see the report
 report-unused-clients-intro = Active applications without a recent token.
 report-direct = Direct assignment
+report-membership = Membership
 report-policy = Scope policy { $id }
 report-json = Download as JSON
 report-days = Days without use

@@ -92,6 +92,7 @@ report-not-yet = Aucun résultat pour l’instant. La recherche continue à la p
 report-choose = Faites une sélection ci-dessus pour afficher le rapport
 report-unused-clients-intro = Applications actives sans jeton récent.
 report-direct = Attribution directe
+report-membership = Adhésion
 report-policy = Politique de scopes { $id }
 report-json = Télécharger en JSON
 report-days = Jours sans utilisation

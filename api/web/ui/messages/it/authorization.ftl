@@ -92,6 +92,7 @@ report-not-yet = Finora nessun risultato. La ricerca continua nella pagina succe
 report-choose = Effettuare una selezione qui sopra per vedere il report
 report-unused-clients-intro = Applicazioni attive senza token recenti.
 report-direct = Assegnazione diretta
+report-membership = Appartenenza
 report-policy = Policy degli scope { $id }
 report-json = Scarica come JSON
 report-days = Giorni di inutilizzo
