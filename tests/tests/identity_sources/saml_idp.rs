@@ -253,7 +253,7 @@ async fn single_logout_finds_the_session_by_name_and_index_without_a_cookie() ->
     let page = phone.submit(&confirmation).await?;
     let redirect = BrowserPage::ExternalRedirect(unescape_html(text_between(
         &page.response()?.body,
-        "class=\"button primary\" href=\"",
+        "class=\"button outline\" href=\"",
         "\"",
     )?));
     ensure!(
