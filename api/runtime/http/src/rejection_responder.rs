@@ -64,19 +64,30 @@ impl RejectionResponder {
         headers: &HeaderMap,
     ) -> Response {
         match &self.page_services {
+            // Boxed, because the middleware's future for every request would otherwise include this large one.
             Some(services) if self.should_render_page(headers) => {
-                let realm = match find_local_realm(services, context, uri, headers).await {
-                    Some(record) => Some(PageRealm::load(services, context, record).await),
-                    None => None,
-                };
-                let page = ErrorPage::new(PageErrorKind::Rejected(rejection), context, headers, realm.as_ref());
-                let mut response = render_error_page(services.page_renderer.as_ref(), &page);
-                rejection.add_headers(&mut response);
-                response
+                Box::pin(render_page(services, rejection, context, uri, headers)).await
             }
             _ => rejection.respond(self.format_for(uri.path())),
         }
     }
+}
+
+async fn render_page(
+    services: &Services,
+    rejection: HttpRequestError,
+    context: &RequestContext,
+    uri: &Uri,
+    headers: &HeaderMap,
+) -> Response {
+    let realm = match find_local_realm(services, context, uri, headers).await {
+        Some(record) => Some(PageRealm::load(services, context, record).await),
+        None => None,
+    };
+    let page = ErrorPage::new(PageErrorKind::Rejected(rejection), context, headers, realm.as_ref());
+    let mut response = render_error_page(services.page_renderer.as_ref(), &page);
+    rejection.add_headers(&mut response);
+    response
 }
 
 #[cfg(test)]
