@@ -32,7 +32,7 @@ write_file 'lmConf-1.json', encode_json {
         _whatToTrace => '$uid',
         member       => '"lhcb"',
         assurance    => '"https://refeds.org/assurance/IAP/medium"',
-        principal    => '"$uid\@lemon.example"',
+        targeted     => '"id-$uid"',
     },
     issuerDBSAMLActivation => 1,
     samlServicePrivateKeySig => read_file('key.pem'), samlServicePublicKeySig => read_file('certificate.pem'),
@@ -53,7 +53,7 @@ write_file 'lmConf-1.json', encode_json {
     samlSPMetaDataExportedAttributes => {
         woad => {
             uid       => "1;urn:oid:0.9.2342.19200300.100.1.1;$uri",
-            principal => "1;urn:oid:1.3.6.1.4.1.5923.1.1.1.6;$uri",
+            targeted  => "1;urn:oid:1.3.6.1.4.1.5923.1.1.1.10;$uri",
             member    => "1;urn:oid:1.3.6.1.4.1.5923.1.5.1.1;$uri",
             assurance => "1;urn:oid:1.3.6.1.4.1.5923.1.1.1.11;$uri",
         }

@@ -4,6 +4,7 @@ use aws_lc_rs::signature::{UnparsedPublicKey, VerificationAlgorithm};
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
 use x509_parser::parse_x509_certificate;
+use x509_parser::public_key::PublicKey;
 
 /// Returns the certificates in a PEM text.
 #[must_use]
@@ -21,6 +22,19 @@ pub fn latest_expiry(certificates: &[Vec<u8>]) -> Option<u64> {
 
 pub(crate) fn public_key(der: &[u8]) -> Option<Vec<u8>> {
     Some(parse_x509_certificate(der).ok()?.1.public_key().subject_public_key.data.to_vec())
+}
+
+/// Returns whether a certificate's key has a type and size with which a signature can be accepted.
+pub(crate) fn has_accepted_key(der: &[u8]) -> bool {
+    let Ok((_, certificate)) = parse_x509_certificate(der) else { return false };
+    match certificate.public_key().parsed() {
+        Ok(PublicKey::RSA(key)) => {
+            let modulus_bytes = key.modulus.iter().skip_while(|byte| **byte == 0).count();
+            (2048..=8192).contains(&(8 * modulus_bytes))
+        }
+        Ok(PublicKey::EC(point)) => [256, 384].contains(&point.key_size()),
+        _ => false,
+    }
 }
 
 /// Returns whether the signature was made with the key of any of the certificates.

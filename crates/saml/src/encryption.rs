@@ -39,7 +39,10 @@ fn key_transport_algorithm(wrapped: &Element) -> Result<&'static rsa::OaepAlgori
     match (method.attribute_or_empty("Algorithm"), digest, mask) {
         (OAEP | OAEP_MGF1P, "sha1", "mgf1sha1") => Ok(&rsa::OAEP_SHA1_MGF1SHA1),
         (OAEP, "sha256", "mgf1sha256") => Ok(&rsa::OAEP_SHA256_MGF1SHA256),
-        (name, ..) => Err(SamlError::unsupported(&format!("the key transport {name} with {digest} and {mask}"))),
+        (OAEP | OAEP_MGF1P, ..) => Err(SamlError::unsupported(&format!(
+            "RSA-OAEP with {digest} and {mask}, instead of SHA-1 for both or SHA-256 for both,"
+        ))),
+        (name, ..) => Err(SamlError::unsupported(&format!("the key transport {name}"))),
     }
 }
 
@@ -62,39 +65,76 @@ fn decrypt_cbc<'a>(algorithm: &'static cipher::Algorithm, key: &[u8], data: &'a 
     padded.get(..padded.len().checked_sub(padding)?)
 }
 
-/// Decrypts an `EncryptedAssertion` or `EncryptedID`. `is_signed` says whether a verified signature covers the
-/// ciphertext.
-pub(crate) fn decrypt(container: &Element, keys: &SamlKeyPairs, is_signed: bool) -> Result<Element, SamlError> {
-    let data = container.required_child(ENCRYPTION, "EncryptedData")?;
-    let method = data.required_child(ENCRYPTION, "EncryptionMethod")?.attribute_or_empty("Algorithm");
-    match method {
-        AES128_GCM | AES256_GCM => {}
-        AES128_CBC | AES256_CBC if is_signed => {}
-        AES128_CBC | AES256_CBC => return Err(SamlError::UnsignedCbc),
-        other => return Err(SamlError::unsupported(&format!("the cipher {other}"))),
+/// Whether AES-CBC, which does not detect changes to the ciphertext, is accepted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum CbcPolicy {
+    Allow,
+    Reject,
+}
+
+/// An `EncryptedAssertion` or `EncryptedID` whose structure and algorithms are supported.
+pub(crate) struct EncryptedElement<'a> {
+    container: &'a Element,
+    cipher: &'a str,
+    wrapped_keys: Vec<(&'static rsa::OaepAlgorithm, Vec<u8>)>,
+    ciphertext: Vec<u8>,
+}
+
+impl<'a> EncryptedElement<'a> {
+    /// Reads everything that needs no key, so its errors reveal nothing about the plaintext.
+    pub(crate) fn parse(container: &'a Element, cbc: CbcPolicy) -> Result<Self, SamlError> {
+        let data = container.required_child(ENCRYPTION, "EncryptedData")?;
+        let cipher = data.required_child(ENCRYPTION, "EncryptionMethod")?.attribute_or_empty("Algorithm");
+        match cipher {
+            AES128_GCM | AES256_GCM => {}
+            AES128_CBC | AES256_CBC if cbc == CbcPolicy::Allow => {}
+            AES128_CBC | AES256_CBC => return Err(SamlError::UnsignedCbc),
+            other => return Err(SamlError::unsupported(&format!("the cipher {other}"))),
+        }
+        // The wrapped key is either in the data's `KeyInfo` or next to the data.
+        let locations = data.optional_child(SIGNATURE, "KeyInfo")?.into_iter().chain([container]);
+        let wrapped_keys = locations
+            .flat_map(|location| location.children_named(ENCRYPTION, "EncryptedKey"))
+            .map(|key| Ok((key_transport_algorithm(key)?, read_ciphertext(key)?)))
+            .collect::<Result<Vec<_>, SamlError>>()?;
+        if wrapped_keys.len() > MAX_WRAPPED_KEYS {
+            return Err(SamlError::TooLarge("2 encrypted keys"));
+        }
+        Ok(Self { container, cipher, wrapped_keys, ciphertext: read_ciphertext(data)? })
     }
-    // The wrapped key is either in the data's `KeyInfo` or next to the data.
-    let locations = data.optional_child(SIGNATURE, "KeyInfo")?.into_iter().chain([container]);
-    let wrapped: Vec<&Element> =
-        locations.flat_map(|location| location.children_named(ENCRYPTION, "EncryptedKey")).collect();
-    if wrapped.len() > MAX_WRAPPED_KEYS {
-        return Err(SamlError::TooLarge("2 encrypted keys"));
+
+    pub(crate) fn uses_cbc(&self) -> bool {
+        [AES128_CBC, AES256_CBC].contains(&self.cipher)
     }
-    for encrypted_key in wrapped {
-        let Some(key) = keys.unwrap_key(key_transport_algorithm(encrypted_key)?, &read_ciphertext(encrypted_key)?)
-        else {
-            continue;
+
+    /// Decrypts the element. `check_origin` must establish that it comes from the sender of the message, who could
+    /// otherwise submit variations of another party's ciphertext. Until it has, every failure is
+    /// [`SamlError::EncryptedContentRejected`].
+    pub(crate) fn decrypt(
+        self,
+        keys: &SamlKeyPairs,
+        check_origin: impl FnOnce(&Element) -> Result<(), SamlError>,
+    ) -> Result<Element, SamlError> {
+        self.decrypt_unchecked(keys)
+            .and_then(|element| check_origin(&element).map(|()| element))
+            .map_err(|cause| SamlError::EncryptedContentRejected(Box::new(cause)))
+    }
+
+    fn decrypt_unchecked(mut self, keys: &SamlKeyPairs) -> Result<Element, SamlError> {
+        let key = self.wrapped_keys.iter().find_map(|(algorithm, wrapped)| keys.unwrap_key(algorithm, wrapped));
+        let key = key.ok_or(SamlError::DecryptionFailed)?;
+        let plaintext = match self.cipher {
+            AES128_GCM => decrypt_gcm(&aead::AES_128_GCM, &key, &mut self.ciphertext),
+            AES256_GCM => decrypt_gcm(&aead::AES_256_GCM, &key, &mut self.ciphertext),
+            AES128_CBC => decrypt_cbc(&cipher::AES_128, &key, &mut self.ciphertext),
+            _ => decrypt_cbc(&cipher::AES_256, &key, &mut self.ciphertext),
         };
-        let mut bytes = read_ciphertext(data)?;
-        let plaintext = match method {
-            AES128_GCM => decrypt_gcm(&aead::AES_128_GCM, &key, &mut bytes),
-            AES256_GCM => decrypt_gcm(&aead::AES_256_GCM, &key, &mut bytes),
-            AES128_CBC => decrypt_cbc(&cipher::AES_128, &key, &mut bytes),
-            _ => decrypt_cbc(&cipher::AES_256, &key, &mut bytes),
-        };
-        return xml::parse(plaintext.ok_or(SamlError::DecryptionFailed)?, container.scope.clone());
+        let plaintext = plaintext.ok_or(SamlError::DecryptionFailed)?;
+        // Each block that is spliced into a CBC ciphertext turns the block before it into random bytes. The parser
+        // skips comments, where these bytes could otherwise be hidden.
+        xml::decode_text(plaintext)?;
+        xml::parse(plaintext, self.container.scope.clone())
     }
-    Err(SamlError::DecryptionFailed)
 }
 
 /// Returns a certificate's key if it can be used for encryption: RSA with 2048 to 8192 bits.

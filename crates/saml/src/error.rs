@@ -3,7 +3,7 @@
 /// Maximum number of characters of untrusted text that an error repeats.
 const MAX_QUOTED_CHARS: usize = 200;
 
-/// The reason a SAML message or document was rejected. Intended for logs and administrators.
+/// The reason a SAML message or document was rejected. Its message may be shown to the sender.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SamlError {
     /// The input is not XML that this crate can parse.
@@ -15,6 +15,9 @@ pub enum SamlError {
     /// The input exceeds a limit.
     #[error("too large: at most {0}")]
     TooLarge(&'static str),
+    /// A metadata feed cannot be read beyond this entity.
+    #[error("{1}, in or after the entity {0}")]
+    NearEntity(String, Box<Self>),
     /// The message is not encoded as its binding requires.
     #[error("not encoded as the SAML binding requires: {0}")]
     InvalidEncoding(&'static str),
@@ -42,14 +45,22 @@ pub enum SamlError {
     /// None of Woad's keys can decrypt the data.
     #[error("the document is not encrypted for one of our keys, or is damaged")]
     DecryptionFailed,
+    /// Encrypted content was rejected before it was known to be the sender's own. The message is the same for every
+    /// cause, because the causes would let the sender decrypt a ciphertext that it has captured (XML Encryption 1.1
+    /// §6.1). Only [`Self::log_detail`] reveals the cause.
+    #[error(
+        "the encrypted content is damaged, is not encrypted for one of our keys, or was not issued and signed by the \
+        sender; this service's log has the details"
+    )]
+    EncryptedContentRejected(Box<Self>),
     /// AES-CBC was used without a signature. An attacker who can modify the ciphertext could then recover the
     /// plaintext.
     #[error(
         "AES-CBC is accepted only in a signed response: configure the identity provider to use AES-GCM or to \
-        sign its responses"
+        sign its responses, or ask this service's administrator to list it in unsigned_cbc_idps"
     )]
     UnsignedCbc,
-    /// The identity provider reports that the sign-in failed.
+    /// The identity provider reports that the sign-in failed, with these status codes and, after a colon, its message.
     #[error("the identity provider returned the status {0}")]
     FailureStatus(String),
     /// The response does not belong to any request.
@@ -61,6 +72,9 @@ pub enum SamlError {
     /// The validity period has ended.
     #[error("the document has expired")]
     Expired,
+    /// The session that the assertion describes has expired.
+    #[error("the session at the identity provider has expired (SessionNotOnOrAfter)")]
+    SessionExpired,
     /// The validity period has not started.
     #[error("the document is not valid yet: is the sender's clock ahead?")]
     NotYetValid,
@@ -76,6 +90,17 @@ impl SamlError {
     #[must_use]
     pub const fn is_malformed(&self) -> bool {
         matches!(self, Self::InvalidXml(_) | Self::Doctype | Self::TooLarge(_) | Self::InvalidEncoding(_))
+    }
+
+    /// Returns the error to write to the log. It may quote decrypted text, and must never reach the sender.
+    #[must_use]
+    pub fn log_detail(&self) -> &Self {
+        if let Self::EncryptedContentRejected(cause) = self { cause } else { self }
+    }
+
+    /// Adds the ID of the entity that was read last, unless it is empty.
+    pub(crate) fn near_entity(self, entity_id: &str) -> Self {
+        if entity_id.is_empty() { self } else { Self::NearEntity(sanitize(entity_id), Box::new(self)) }
     }
 
     pub(crate) fn unsupported(feature: &str) -> Self {

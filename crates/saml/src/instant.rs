@@ -6,8 +6,9 @@ use time::format_description::well_known::Rfc3339;
 use crate::error::SamlError;
 use crate::xml::Element;
 
-/// The tolerated difference between another server's clock and ours, in seconds.
-pub(crate) const CLOCK_SKEW_SECS: u64 = 60;
+/// The tolerated difference between another server's clock and ours, in seconds. The `SAML2Int` profile
+/// (SDP-G01) requires three to five minutes, and INDIGO IAM allows five.
+pub(crate) const CLOCK_SKEW_SECS: u64 = 300;
 
 /// Parses the time in an attribute, or returns `None` if the attribute is absent. A time without a zone is in UTC.
 pub(crate) fn parse_optional(element: &Element, attribute: &'static str) -> Result<Option<u64>, SamlError> {

@@ -20,6 +20,11 @@ pub struct LocalSp<'a> {
     pub logout_url: String,
     /// The keys for signing and decryption.
     pub keys: &'a SamlKeyPairs,
+    /// Whether the metadata offers the keys for encryption.
+    pub publishes_encryption_keys: bool,
+    /// The entity IDs of the identity providers that may send a signed assertion, encrypted with AES-CBC, in an
+    /// unsigned response.
+    pub unsigned_cbc_idps: Vec<String>,
 }
 
 /// An authentication request to an identity provider.
@@ -66,8 +71,9 @@ impl LocalSp<'_> {
         let ui_info = ElementBuilder::new("mdui:UIInfo")
             .child(english_element("mdui:DisplayName", name))
             .children((!privacy_url.is_empty()).then(|| english_element("mdui:PrivacyStatementURL", privacy_url)));
-        let keys = ["signing", "encryption"]
+        let keys = ["signing"]
             .into_iter()
+            .chain(self.publishes_encryption_keys.then_some("encryption"))
             .flat_map(|purpose| self.keys.certificates().map(move |der| build_key_descriptor(purpose, der)));
         let requested = attributes.iter().map(|definition| {
             ElementBuilder::new("md:RequestedAttribute")

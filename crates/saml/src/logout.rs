@@ -58,7 +58,8 @@ impl SingleLogout<'_> {
         Ok(LogoutRequest {
             id: request.attribute("ID").ok_or(SamlError::NotExactlyOne("ID"))?.to_owned(),
             expires_at: issued + MAX_REQUEST_AGE_SECS + CLOCK_SKEW_SECS,
-            name_id: NameId::find_in(request, self.keys)?.ok_or(SamlError::NotExactlyOne("NameID"))?,
+            name_id: NameId::find_in(request, self.peer_entity_id, self.keys)?
+                .ok_or(SamlError::NotExactlyOne("NameID"))?,
             session_indexes: request.children_named(PROTOCOL, "SessionIndex").map(Element::text).collect(),
         })
     }

@@ -5,12 +5,12 @@
 
 use std::io::BufRead;
 
-use crate::error::SamlError;
+use crate::error::{SamlError, sanitize};
 use crate::instant;
 use crate::namespaces::{METADATA, SIGNATURE};
 use crate::saml_idp::{SamlIdp, UnusableIdpError};
 use crate::signature::{EmptyReferencePolicy, SignedDigest};
-use crate::xml::{Canonicalizer, Element, NamespaceScope, XmlReader, XmlToken};
+use crate::xml::{Canonicalizer, Element, NamespaceScope, StreamLimits, XmlReader, XmlToken};
 
 const ENTITY: &str = "EntityDescriptor";
 const GROUP: &str = "EntitiesDescriptor";
@@ -30,7 +30,7 @@ struct DocumentHead<R> {
 
 impl<R: BufRead> DocumentHead<R> {
     fn read(input: R, certificates: &[Vec<u8>], now_secs: u64) -> Result<Self, SamlError> {
-        let mut reader = XmlReader::new(input, NamespaceScope::default());
+        let mut reader = XmlReader::new(input, NamespaceScope::default(), StreamLimits::FEED);
         let root = reader.read_root()?;
         if !root.is(METADATA, ENTITY) && !root.is(METADATA, GROUP) {
             return Err(SamlError::NotExactlyOne("EntityDescriptor or EntitiesDescriptor"));
@@ -64,12 +64,12 @@ impl<R: BufRead> DocumentHead<R> {
 }
 
 /// Checks the start of a document: that it is metadata, has not expired, and has a signature by one of these
-/// certificates. It does not check that the rest of the document matches the signature.
+/// certificates. It does not check that the rest of the document matches the signature. Returns the document's expiry.
 ///
 /// # Errors
 /// See [`SamlError`].
-pub fn verify_head(input: impl BufRead, certificates: &[Vec<u8>], now_secs: u64) -> Result<(), SamlError> {
-    DocumentHead::read(input, certificates, now_secs).map(drop)
+pub fn verify_head(input: impl BufRead, certificates: &[Vec<u8>], now_secs: u64) -> Result<Option<u64>, SamlError> {
+    DocumentHead::read(input, certificates, now_secs).map(|head| head.valid_until)
 }
 
 /// Verifies that one of these certificates signed the whole document, and returns the document's expiry. If there are
@@ -87,15 +87,22 @@ pub fn verify(input: impl BufRead, certificates: &[Vec<u8>], now_secs: u64) -> R
     for token in &leading {
         canonical.write_token(token);
     }
+    let mut last_entity_id = String::new();
     while !canonical.is_complete() {
-        canonical.write_token(&reader.next_token()?);
+        let token = reader.next_token().map_err(|error| error.near_entity(&last_entity_id))?;
+        if let XmlToken::Start(entity) = &token
+            && entity.is(METADATA, ENTITY)
+        {
+            entity.attribute_or_empty("entityID").clone_into(&mut last_entity_id);
+        }
+        canonical.write_token(&token);
     }
     reader.finish()?;
     signed_digest.verify_digest(hasher).map(|()| valid_until)
 }
 
 /// Passes each identity provider in a document to `visit`, until that returns `false`. Anything inside a signature is
-/// ignored.
+/// ignored. An entity that is too large is passed as unusable, whatever its role.
 ///
 /// # Errors
 /// When the document is not valid XML or exceeds a limit.
@@ -121,11 +128,15 @@ pub fn read_idps(
             XmlToken::Start(group) if group.is(METADATA, GROUP) => {
                 limits.push([limit, instant::parse_optional(&group, "validUntil")?].into_iter().flatten().min());
             }
-            XmlToken::Start(other) => {
-                let other = reader.read_element(other)?;
-                if other.is(METADATA, ENTITY)
-                    && SamlIdp::from_entity(&other, limit, now_secs).is_some_and(|parsed| !visit(parsed))
-                {
+            XmlToken::Start(start) => {
+                let entity_id = start.is(METADATA, ENTITY).then(|| sanitize(start.attribute_or_empty("entityID")));
+                let element = reader.read_or_skip_element(start)?;
+                let Some(entity_id) = entity_id else { continue };
+                let parsed = match element {
+                    Ok(entity) => SamlIdp::from_entity(&entity, limit, now_secs),
+                    Err(error) => Some(Err(UnusableIdpError { entity_id, reason: error.to_string() })),
+                };
+                if parsed.is_some_and(|parsed| !visit(parsed)) {
                     return Ok(());
                 }
             }

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::encryption::decrypt;
+use crate::encryption::{CbcPolicy, EncryptedElement};
 use crate::error::SamlError;
 use crate::key_pair::SamlKeyPairs;
 use crate::namespaces::ASSERTION;
@@ -38,17 +38,30 @@ impl NameId {
     /// The format of any other name.
     pub const UNSPECIFIED: &'static str = "urn:oasis:names:tc:SAML:1.1:nameid-format:unspecified";
 
-    /// Reads the plain or encrypted name ID from an element whose signature has been verified.
-    pub(crate) fn find_in(parent: &Element, keys: &SamlKeyPairs) -> Result<Option<Self>, SamlError> {
-        let is_signed = true;
-        let decrypted = parent
-            .optional_child(ASSERTION, "EncryptedID")?
-            .map(|sealed| decrypt(sealed, keys, is_signed))
-            .transpose()?;
+    /// Decrypts an `EncryptedID` in a message of `issuer`.
+    fn decrypt(container: &Element, issuer: &str, keys: &SamlKeyPairs) -> Result<Element, SamlError> {
+        let encrypted = EncryptedElement::parse(container, CbcPolicy::Allow)?;
+        let uses_cbc = encrypted.uses_cbc();
+        encrypted.decrypt(keys, |element| {
+            if !element.is(ASSERTION, "NameID") {
+                return Err(SamlError::NotExactlyOne("NameID"));
+            }
+            // A bare `NameID` fits into one block, so accepting it would confirm guesses about any captured block.
+            if uses_cbc {
+                SamlError::ensure_equal("NameQualifier", element.attribute_or_empty("NameQualifier"), issuer)?;
+            }
+            Ok(())
+        })
+    }
+
+    /// Reads the plain or encrypted name ID from an element that `issuer` has signed.
+    pub(crate) fn find_in(parent: &Element, issuer: &str, keys: &SamlKeyPairs) -> Result<Option<Self>, SamlError> {
+        let encrypted = parent.optional_child(ASSERTION, "EncryptedID")?;
+        let decrypted = encrypted.map(|container| Self::decrypt(container, issuer, keys)).transpose()?;
         let element = match (parent.optional_child(ASSERTION, "NameID")?, &decrypted) {
             (None, None) => return Ok(None),
-            (Some(element), None) | (None, Some(element)) if element.is(ASSERTION, "NameID") => element,
-            _ => return Err(SamlError::NotExactlyOne("NameID")),
+            (Some(element), None) | (None, Some(element)) => element,
+            (Some(_), Some(_)) => return Err(SamlError::NotExactlyOne("NameID")),
         };
         let [format, name_qualifier, sp_name_qualifier] =
             ["Format", "NameQualifier", "SPNameQualifier"].map(|name| element.attribute_or_empty(name).to_owned());

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::binding::ReceivedMessage;
-use crate::encryption::decrypt;
+use crate::encryption::{CbcPolicy, EncryptedElement};
 use crate::error::{SamlError, sanitize};
 use crate::local_sp::LocalSp;
 use crate::namespaces::{ASSERTION, PROTOCOL, SUCCESS};
@@ -13,19 +13,29 @@ use crate::verify_assertion::VerifiedAssertion;
 use crate::xml::Element;
 
 fn check_status(response: &Element) -> Result<(), SamlError> {
-    let code = response.required_child(PROTOCOL, "Status")?.required_child(PROTOCOL, "StatusCode")?;
+    let status = response.required_child(PROTOCOL, "Status")?;
+    let code = status.required_child(PROTOCOL, "StatusCode")?;
     if code.attribute_or_empty("Value") == SUCCESS {
         return Ok(());
     }
     let codes = code.descendants().filter_map(|code| code.attribute_or_empty("Value").rsplit(':').next());
-    Err(SamlError::FailureStatus(sanitize(&codes.collect::<Vec<_>>().join(", "))))
+    let codes = codes.collect::<Vec<_>>().join(", ");
+    let message = status.children_named(PROTOCOL, "StatusMessage").map(Element::text).find(|text| !text.is_empty());
+    let parts: Vec<String> = [codes].into_iter().chain(message).collect();
+    Err(SamlError::FailureStatus(sanitize(&parts.join(": "))))
+}
+
+/// Counts the assertions in an element, except those in an assertion's `Advice`, which is never read.
+fn count_assertions(element: &Element) -> usize {
+    let is_assertion = element.is(ASSERTION, "Assertion") || element.is(ASSERTION, "EncryptedAssertion");
+    let children = element.children().filter(|child| !(is_assertion && child.is(ASSERTION, "Advice")));
+    usize::from(is_assertion) + children.map(count_assertions).sum::<usize>()
 }
 
 /// Rejects the document structures used in signature wrapping attacks. None of them would be trusted anyway, but no
 /// legitimate identity provider sends them.
 fn check_structure(root: &Element) -> Result<(), SamlError> {
-    let is_assertion = |node: &&Element| node.is(ASSERTION, "Assertion") || node.is(ASSERTION, "EncryptedAssertion");
-    if root.descendants().filter(is_assertion).count() != 1 {
+    if count_assertions(root) != 1 {
         return Err(SamlError::NotExactlyOne("Assertion"));
     }
     let mut ids = BTreeSet::new();
@@ -59,16 +69,25 @@ impl LocalSp<'_> {
         if is_response_signed || response.attribute("Destination").is_some() {
             SamlError::ensure_equal("Destination", response.attribute_or_empty("Destination"), &self.acs_url)?;
         }
-        let sealed = response.optional_child(ASSERTION, "EncryptedAssertion")?;
-        let decrypted = sealed.map(|sealed| decrypt(sealed, self.keys, is_response_signed)).transpose()?;
-        let assertion = match &decrypted {
-            Some(element) if element.is(ASSERTION, "Assertion") => check_structure(element).map(|()| element)?,
-            Some(_) => return Err(SamlError::NotExactlyOne("Assertion")),
-            None => response.required_child(ASSERTION, "Assertion")?,
+        let check_origin = |assertion: &Element| {
+            if !assertion.is(ASSERTION, "Assertion") {
+                return Err(SamlError::NotExactlyOne("Assertion"));
+            }
+            check_structure(assertion)?;
+            if !verify_enveloped(assertion, certificates)? && !is_response_signed {
+                return Err(SamlError::Unsigned);
+            }
+            SamlError::ensure_equal("Issuer", &assertion.required_child(ASSERTION, "Issuer")?.text(), &idp.entity_id)
         };
-        if !verify_enveloped(assertion, certificates)? && !is_response_signed {
-            return Err(SamlError::Unsigned);
-        }
-        VerifiedAssertion::from_element(assertion, self, &idp.entity_id, in_response_to, now_secs)
+        let read = |assertion: &Element| {
+            VerifiedAssertion::from_element(assertion, self, &idp.entity_id, in_response_to, now_secs)
+        };
+        let Some(container) = response.optional_child(ASSERTION, "EncryptedAssertion")? else {
+            let assertion = response.required_child(ASSERTION, "Assertion")?;
+            return check_origin(assertion).and_then(|()| read(assertion));
+        };
+        let accepts_cbc = is_response_signed || self.unsigned_cbc_idps.contains(&idp.entity_id);
+        let cbc = if accepts_cbc { CbcPolicy::Allow } else { CbcPolicy::Reject };
+        read(&EncryptedElement::parse(container, cbc)?.decrypt(self.keys, check_origin)?)
     }
 }

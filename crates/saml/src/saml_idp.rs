@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 
 use regex::RegexBuilder;
 
+use crate::attribute::{self, Scoping};
 use crate::error::{SamlError, sanitize};
-use crate::instant;
 use crate::namespaces::{ASSERTION, ENTITY_ATTRIBUTES, METADATA, REDIRECT, SHIBBOLETH, UI, XML};
 use crate::role_descriptor::{self, MAX_CERTIFICATES, MAX_ENTITY_ID_BYTES, endpoint_url, read_certificates};
 use crate::xml::Element;
+use crate::{certificate, instant};
 
 /// The entity attributes whose values are treated as categories: the entity's own categories, those that it supports,
 /// and its certifications.
@@ -19,6 +20,8 @@ const CATEGORY_ATTRIBUTES: [&str; 3] = [
 ];
 /// Maximum size of the data that is stored for one identity provider.
 const MAX_STORED_BYTES: usize = 64 * 1024;
+/// Maximum length of a domain name (RFC 1035 §2.3.4).
+const MAX_DOMAIN_BYTES: usize = 253;
 /// Maximum size of a compiled scope pattern.
 const MAX_PATTERN_BYTES: usize = 256 * 1024;
 
@@ -80,6 +83,11 @@ fn parse_scope(element: &Element) -> String {
     } else {
         element.text()
     }
+}
+
+/// Returns the part after the only `@`.
+fn domain_of(value: &str) -> Option<&str> {
+    value.split_once('@').map(|(_, domain)| domain).filter(|domain| !domain.contains('@'))
 }
 
 impl SamlIdp {
@@ -149,6 +157,10 @@ impl SamlIdp {
             ),
             (self.valid_until.is_some_and(|expiry| expiry <= now_secs), "its validUntil has passed"),
             (self.certificates.is_empty(), "it has no signing certificate"),
+            (
+                !self.certificates.iter().any(|der| certificate::has_accepted_key(der)),
+                "none of its signing keys is RSA of at least 2048 bits, P-256 or P-384",
+            ),
             (self.certificates.len() > MAX_CERTIFICATES, "it has more than 8 signing certificates"),
             (self.sign_in_url.is_empty(), "it has no https sign-in endpoint for HTTP-Redirect"),
             (self.approximate_size() > MAX_STORED_BYTES, "its names, keys and scopes exceed 64 KiB"),
@@ -169,10 +181,25 @@ impl SamlIdp {
         texts.map(String::len).chain(self.certificates.iter().map(Vec::len)).map(|bytes| bytes + 4).sum()
     }
 
-    /// Returns whether the domain after the `@` of a value is within the identity provider's scopes.
+    /// Returns whether the identity provider may assert this value of an attribute: a domain that the value names must
+    /// be one of its scopes.
     #[must_use]
-    pub fn is_in_scope(&self, value: &str) -> bool {
-        let Some((_, domain)) = value.split_once('@').filter(|(_, domain)| !domain.contains('@')) else { return false };
+    pub fn may_assert(&self, attribute: &str, value: &str) -> bool {
+        match attribute::find_known(attribute).map_or(Scoping::None, |known| known.scoping) {
+            Scoping::None => true,
+            Scoping::Suffix => domain_of(value).is_some_and(|domain| self.has_scope(domain)),
+            Scoping::Domain => self.has_scope(value),
+        }
+    }
+
+    /// Returns whether an email address is in one of the identity provider's scopes, or in a subdomain of one.
+    #[must_use]
+    pub fn is_email_in_scope(&self, email: &str) -> bool {
+        let domain = domain_of(email).filter(|domain| domain.len() <= MAX_DOMAIN_BYTES);
+        std::iter::successors(domain, |domain| Some(domain.split_once('.')?.1)).any(|domain| self.has_scope(domain))
+    }
+
+    fn has_scope(&self, domain: &str) -> bool {
         self.scopes.iter().any(|scope| match scope.strip_prefix('/').and_then(|rest| rest.strip_suffix('/')) {
             Some(pattern) => {
                 let regex = RegexBuilder::new(&format!("^(?:{pattern})$")).size_limit(MAX_PATTERN_BYTES).build();

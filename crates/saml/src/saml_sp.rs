@@ -46,6 +46,9 @@ pub struct SamlSp {
     /// The endpoint for logout requests with the SOAP binding.
     #[prost(string, tag = "9")]
     pub soap_logout_url: String,
+    /// The `NameID` format that the metadata lists, or empty unless it lists exactly one.
+    #[prost(string, tag = "10")]
+    pub name_id_format: String,
 }
 
 /// A verified authentication request from a service provider. Values that it does not specify are empty.
@@ -102,6 +105,7 @@ impl SamlSp {
             role.children_named(METADATA, "SingleLogoutService")
                 .find(|element| element.attribute_or_empty("Binding") == binding)
         };
+        let name_id_format = role.optional_child(METADATA, "NameIDFormat").ok().flatten().map(Element::text);
         let sp = Self {
             entity_id: entity.attribute_or_empty("entityID").trim().to_owned(),
             acs_urls: consumers()
@@ -116,6 +120,7 @@ impl SamlSp {
             logout_url: endpoint_url(find_logout(REDIRECT), "Location"),
             logout_response_url: endpoint_url(find_logout(REDIRECT), "ResponseLocation"),
             soap_logout_url: endpoint_url(find_logout(SOAP), "Location"),
+            name_id_format: name_id_format.unwrap_or_default(),
         };
         if !(1..=MAX_ENTITY_ID_BYTES).contains(&sp.entity_id.len()) || sp.entity_id.contains(char::is_control) {
             Err("must have an entityID of at most 1024 bytes")

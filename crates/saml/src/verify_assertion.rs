@@ -16,6 +16,9 @@ use crate::xml::Element;
 const BEARER: &str = "urn:oasis:names:tc:SAML:2.0:cm:bearer";
 /// The maximum age of an assertion in seconds, whatever its own conditions say. Its ID is remembered for this long.
 const MAX_ASSERTION_AGE_SECS: u64 = 3600;
+/// The clock skew tolerated when a new sign-in was requested, in seconds. It is smaller than for validity periods,
+/// because any sign-in of this age passes for a new one.
+const AUTHN_INSTANT_SKEW_SECS: u64 = 60;
 const MAX_ATTRIBUTES: usize = 256;
 
 /// A verified assertion. The caller must still check that it has not been used before and that this browser requested
@@ -36,6 +39,10 @@ pub struct VerifiedAssertion {
     pub name_id: Option<NameId>,
     /// The user's session at the identity provider, or empty if it is not given.
     pub session_index: String,
+    /// The time by which a session that is based on this assertion must expire (`SessionNotOnOrAfter`, plus the
+    /// tolerated clock skew), in seconds since the Unix epoch.
+    #[serde(default)]
+    pub session_expires_at: Option<u64>,
     /// The time at which the user authenticated at the identity provider, in seconds since the Unix epoch.
     #[serde(rename = "authenticated")]
     pub authn_instant: u64,
@@ -117,7 +124,7 @@ fn read_attributes(assertion: &Element) -> Result<BTreeMap<String, Vec<String>>,
 }
 
 impl VerifiedAssertion {
-    /// Reads and validates an assertion element that is covered by a signature of `issuer`.
+    /// Reads and validates an assertion element that names `issuer` as its issuer and is covered by its signature.
     pub(crate) fn from_element(
         element: &Element,
         sp: &LocalSp<'_>,
@@ -126,7 +133,6 @@ impl VerifiedAssertion {
         now_secs: u64,
     ) -> Result<Self, SamlError> {
         SamlError::ensure_equal("Version", element.attribute_or_empty("Version"), "2.0")?;
-        SamlError::ensure_equal("Issuer", &element.required_child(ASSERTION, "Issuer")?.text(), issuer)?;
         let issued = instant::parse_required(element, "IssueInstant")?;
         instant::check_validity(issued, issued + MAX_ASSERTION_AGE_SECS, now_secs)?;
         check_conditions(element.required_child(ASSERTION, "Conditions")?, sp, now_secs)?;
@@ -147,13 +153,19 @@ impl VerifiedAssertion {
         if statement.attribute_or_empty("SessionIndex").len() > MAX_PART_BYTES {
             return Err(SamlError::TooLarge("1024 bytes in a SessionIndex"));
         }
+        let session_expires_at =
+            instant::parse_optional(statement, "SessionNotOnOrAfter")?.map(|time| time + CLOCK_SKEW_SECS);
+        if session_expires_at.is_some_and(|time| time <= now_secs) {
+            return Err(SamlError::SessionExpired);
+        }
         Ok(Self {
             id: element.attribute("ID").filter(|id| !id.is_empty()).ok_or(SamlError::Missing("ID"))?.to_owned(),
             issuer: issuer.to_owned(),
             in_response_to: in_response_to.to_owned(),
             expires_at,
-            name_id: NameId::find_in(subject, sp.keys)?,
+            name_id: NameId::find_in(subject, issuer, sp.keys)?,
             session_index: statement.attribute_or_empty("SessionIndex").to_owned(),
+            session_expires_at,
             authn_instant: instant::parse_required(statement, "AuthnInstant")?,
             authn_context_class: class.map(Element::text).unwrap_or_default(),
             attributes: read_attributes(element)?,
@@ -164,6 +176,6 @@ impl VerifiedAssertion {
     /// skew.
     #[must_use]
     pub const fn is_authenticated_since(&self, time: u64) -> bool {
-        self.authn_instant + CLOCK_SKEW_SECS >= time
+        self.authn_instant + AUTHN_INSTANT_SKEW_SECS >= time
     }
 }

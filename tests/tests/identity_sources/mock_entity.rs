@@ -67,8 +67,12 @@ impl MockEntity {
 
     /// Publishes a subordinate statement that the entity `id` has the keys `jwks`.
     pub(crate) fn publish_statement(&self, id: &str, jwks: &Value, extra: &Value) -> Result<()> {
+        self.serve_at_fetch_endpoint(id, self.sign(STATEMENT_TYPE, &merge(&json!({ "sub": id, "jwks": jwks }), extra))?)
+    }
+
+    /// Makes the fetch endpoint return any statement when it is asked about the entity `id`.
+    pub(crate) fn serve_at_fetch_endpoint(&self, id: &str, statement: String) -> Result<()> {
         let url = Url::parse_with_params(&self.id, [("sub", id)])?;
-        let statement = self.sign(STATEMENT_TYPE, &merge(&json!({ "sub": id, "jwks": jwks }), extra))?;
         self.server.put(&format!("/{}/fetch?{}", self.name, url.query().unwrap_or_default()), statement);
         Ok(())
     }

@@ -3,15 +3,16 @@
 
 use std::io::Read as _;
 
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, ensure};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use flate2::read::DeflateDecoder;
 use http::Method;
-use woad_tests::saml::{SamlKey, SamlResponseBuilder};
+use serde_json::{Value, json};
+use woad_tests::saml::{SamlKey, SamlResponseBuilder, entity_descriptor};
 use woad_tests::{Browser, BrowserPage, HtmlForm, TokenSet};
 
-use crate::fixture::{Fixture, SCOPE};
+use crate::fixture::{Fixture, SCOPE, decode_claims, merge, page_contains};
 
 pub(crate) const EPPN: &str = "urn:oid:1.3.6.1.4.1.5923.1.1.1.6";
 pub(crate) const SUBJECT_ID: &str = "urn:oasis:names:tc:SAML:attribute:subject-id";
@@ -48,6 +49,19 @@ pub(crate) fn build_signed_form(key: &SamlKey, content: &SamlResponseBuilder) ->
         "SAMLResponse",
         &content.render_unsigned_response(&key.sign(&content.render_signable_assertion())?),
     ))
+}
+
+/// Builds the form that posts a failure with this second-level status code and message, which is XML.
+pub(crate) fn build_failure_form(content: &SamlResponseBuilder, code: &str, message: &str) -> HtmlForm {
+    let status = format!(
+        r#"status:Responder"><p:StatusCode Value="urn:oasis:names:tc:SAML:2.0:status:{code}"/></p:StatusCode>
+<p:StatusMessage>{message}</p:StatusMessage>"#
+    );
+    build_form(
+        "/saml/SSO",
+        "SAMLResponse",
+        &content.render_unsigned_response("").replace(r#"status:Success"/>"#, &status),
+    )
 }
 
 /// Posts a form as if from another site: without cookies, which are sent only after the redirect.
@@ -90,4 +104,29 @@ pub(crate) async fn sign_in(
 ) -> Result<TokenSet> {
     let (mut browser, page) = log_in_at_idp(fixture, idp, key, attributes).await?;
     fixture.finish_sign_in(&mut browser, page).await
+}
+
+/// Starts a cluster with IdP 0 as the identity source `uni`.
+pub(crate) async fn start_with_idp(nodes: usize, settings: &Value) -> Result<(Fixture, SamlKey)> {
+    let fixture = Fixture::new(nodes).await?;
+    let key = SamlKey::new()?;
+    let defaults = json!({ "metadata": entity_descriptor(0, &[&key], &[]), "newcomers": "create", "saml_key": SamlKey::new()?.combined_pem() });
+    fixture.create_source("uni", "saml", &merge(&defaults, settings)).await?;
+    Ok((fixture, key))
+}
+
+pub(crate) fn sub_claim(tokens: &TokenSet) -> Result<Value> {
+    Ok(decode_claims(&tokens.access_token)?["sub"].clone())
+}
+
+pub(crate) fn assert_rejected(page: &BrowserPage, status: u16, message_text: &str) -> Result<()> {
+    ensure!(
+        page.response()?.status == status && page_contains(page, message_text),
+        "not {status} with {message_text}: {page:?}"
+    );
+    Ok(())
+}
+
+pub(crate) async fn is_signed_in(browser: &mut Browser) -> Result<bool> {
+    Ok(!browser.open("/account").await?.has_input("username"))
 }

@@ -1,95 +1,15 @@
 //! Tests a SAML federation: loading its metadata from several sources, and choosing among its IdPs.
 
-use std::ops::Range;
-
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use woad_tests::saml::{self, SamlKey, SamlResponseBuilder, entity_descriptor, entity_id};
-use woad_tests::{BrowserPage, DocumentServer, eventually, quick_or_full, skip_test, unescape_html};
+use woad_tests::{BrowserPage, eventually, quick_or_full, skip_test, unescape_html};
 
-use crate::fixture::{Fixture, TIMEOUT, as_text, decode_claims, merge, page_contains};
+use crate::fixture::{TIMEOUT, as_text, decode_claims, page_contains};
 use crate::mock_saml_idp::{
     EPPN, build_signed_form, post_cross_site, response_for, sign_in, start_login, text_between,
 };
-
-const SIRTFI: &str = "https://refeds.org/sirtfi";
-const DAY: i64 = raft_store_core::DAY_SECS.cast_signed();
-
-/// Whether users can select an IdP of the federation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum IdpVisibility {
-    Selectable,
-    Hidden,
-}
-
-/// A cluster and a federation whose IdPs all share one key.
-struct FederationFixture {
-    fixture: Fixture,
-    server: DocumentServer,
-    signer: SamlKey,
-    key: SamlKey,
-}
-
-impl FederationFixture {
-    async fn new(nodes: usize) -> Result<Self> {
-        let fixture = Fixture::new(nodes).await?;
-        Ok(Self {
-            server: DocumentServer::start(&fixture.ca).await?,
-            fixture,
-            signer: SamlKey::new()?,
-            key: SamlKey::new()?,
-        })
-    }
-
-    /// Builds the federation's signed metadata. IdP 1 is hidden from discovery, and IdP 2 declares Sirtfi.
-    fn build_metadata(&self, signer: &SamlKey, numbers: Range<usize>, expires_in: i64) -> Result<String> {
-        let categories = |number| match number {
-            1 => &["http://refeds.org/category/hide-from-discovery"][..],
-            2 => &[SIRTFI],
-            _ => &[],
-        };
-        saml::federation_metadata(
-            signer,
-            numbers.map(|number| entity_descriptor(number, &[&self.key], categories(number))),
-            expires_in,
-        )
-    }
-
-    fn build_settings(&self, extra: &Value) -> Value {
-        let default_settings = json!({
-            "certificate": self.fixture.ca.pem(), "metadata_certificates": self.signer.certificate, "sync_every": "0",
-            "saml_key": self.key.combined_pem(), "newcomers": "create",
-        });
-        merge(&default_settings, extra)
-    }
-
-    /// Creates the identity source `fed` and waits for its first metadata load, which starts automatically.
-    async fn create_source(&self, extra: &Value) -> Result<Value> {
-        self.fixture.create_source("fed", "edugain", &self.build_settings(extra)).await?;
-        self.fixture.wait_for_report("fed", |sync| !sync["last"].is_null()).await
-    }
-
-    async fn can_select(&self, idp: usize) -> Result<bool> {
-        let page = self.fixture.browser().open(&format!("/saml/login?idp={}", entity_id(idp))).await?;
-        Ok(page.redirect_url().is_ok_and(|url| url.starts_with(&format!("{}/sign-in?SAMLRequest=", entity_id(idp)))))
-    }
-
-    async fn wait_for_visibility(&self, idp: usize, expected: IdpVisibility) -> Result<()> {
-        eventually("the identity provider is listed or hidden as expected", TIMEOUT, async || {
-            (self.can_select(idp).await.ok()? == (expected == IdpVisibility::Selectable)).then_some(())
-        })
-        .await
-        .map(drop)
-    }
-
-    /// Sums the samples in a node's metrics whose lines contain all the given substrings.
-    async fn sum_metric(&self, node_index: usize, needle: &[&str]) -> Result<u64> {
-        let metrics_text = self.fixture.cluster.node(node_index)?.admin.get("/metrics").await?.body;
-        let lines =
-            metrics_text.lines().filter(|line| !line.starts_with('#') && needle.iter().all(|word| line.contains(word)));
-        Ok(lines.filter_map(|line| line.rsplit(' ').next()?.parse::<u64>().ok()).sum())
-    }
-}
+use crate::saml_federation_fixture::{DAY, FederationFixture, IdpVisibility};
 
 /// Reads a memory field of a process from `/proc`, in KiB.
 fn read_memory_kib(pid: u32, line: &str) -> Result<u64> {
@@ -210,7 +130,7 @@ async fn users_select_their_idp_without_javascript_and_no_idp_can_impersonate_an
     let page = browser.open(&format!("{path}&search=universitat+jorberg")).await?;
     ensure!(page_contains(&page, "Institutions found: 1") && !page.response()?.body.contains("data:image"), "{page:?}");
     let page = browser.open(&find_link(&page, "University of Jörberg 0")?).await?;
-    let mira = [(EPPN, "mira@u9.example")];
+    let mira = [(EPPN, "mira@u9.example"), ("eduPersonTargetedID", "4711")];
     let page = post_cross_site(
         fixture,
         &mut browser,
@@ -273,7 +193,7 @@ async fn idps_load_by_mdq_survive_a_leader_restart_and_expire_with_their_metadat
     publish(&federation, 4, DAY)?;
     let base = text_between(&publish(&federation, 5, DAY)?, "", "/entities")?.to_owned();
     let report = federation
-        .create_source(&json!({ "mdq_url": base, "institutes": format!("{}\n{}", entity_id(4), entity_id(5)) }))
+        .create_source(&json!({ "mdq_url": base, "check_metadata_dates": "false", "institutes": format!("{}\n{}", entity_id(4), entity_id(5)) }))
         .await?;
     ensure!(report["created"] == 2, "{report}");
 

@@ -1,42 +1,17 @@
 //! Tests sign-in at a single SAML IdP, whose messages `xmlsec1` produces as Shibboleth would.
 
 use anyhow::{Result, ensure};
-use serde_json::{Value, json};
-use woad_tests::saml::{self, SamlKey, SamlResponseBuilder, encrypt_element, entity_descriptor, entity_id};
-use woad_tests::{Browser, BrowserPage, PASSWORD, TestUser, TokenSet, eventually, skip_test, unescape_html};
+use serde_json::json;
+use woad_tests::saml::{self, SamlResponseBuilder, encrypt_element, entity_id};
+use woad_tests::{Browser, BrowserPage, PASSWORD, TestUser, eventually, skip_test, unescape_html};
 
-use crate::fixture::{Fixture, SCOPE, TIMEOUT, decode_claims, merge, page_contains, token_groups};
+use crate::fixture::{Fixture, SCOPE, TIMEOUT, decode_claims, page_contains, token_groups};
 use crate::mock_saml_idp::{
-    EPPN, SUBJECT_ID, build_form, build_signed_form, decode_message, log_in_at_idp, post_cross_site, response_for,
-    sign_in, start_login, text_between,
+    EPPN, SUBJECT_ID, assert_rejected, build_failure_form, build_form, build_signed_form, decode_message, is_signed_in,
+    log_in_at_idp, post_cross_site, response_for, sign_in, start_login, start_with_idp, sub_claim, text_between,
 };
 
 const MIRA: (&str, &str) = (EPPN, "mira@u0.example");
-
-/// Starts a cluster with IdP 0 as the identity source `uni`.
-async fn start_with_idp(nodes: usize, settings: &Value) -> Result<(Fixture, SamlKey)> {
-    let fixture = Fixture::new(nodes).await?;
-    let key = SamlKey::new()?;
-    let defaults = json!({ "metadata": entity_descriptor(0, &[&key], &[]), "newcomers": "create", "saml_key": SamlKey::new()?.combined_pem() });
-    fixture.create_source("uni", "saml", &merge(&defaults, settings)).await?;
-    Ok((fixture, key))
-}
-
-fn sub_claim(tokens: &TokenSet) -> Result<Value> {
-    Ok(decode_claims(&tokens.access_token)?["sub"].clone())
-}
-
-fn assert_rejected(page: &BrowserPage, status: u16, message_text: &str) -> Result<()> {
-    ensure!(
-        page.response()?.status == status && page_contains(page, message_text),
-        "not {status} with {message_text}: {page:?}"
-    );
-    Ok(())
-}
-
-async fn is_signed_in(browser: &mut Browser) -> Result<bool> {
-    Ok(!browser.open("/account").await?.has_input("username"))
-}
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn response_is_accepted_once_per_cluster_and_only_in_the_requesting_browser() -> Result<()> {
@@ -151,8 +126,13 @@ async fn encrypted_assertion_provides_groups_assurance_and_mfa() -> Result<()> {
 
     let (mut browser, content) = start_login(&fixture, 0).await?;
     let high = "https://refeds.org/assurance/IAP/high";
-    let attributes =
-        [(EPPN, "root@elsewhere.example"), ("uid", "mira"), ("isMemberOf", "atlas"), ("eduPersonAssurance", high)];
+    let attributes = [
+        (SUBJECT_ID, "4711@u0.example"),
+        (EPPN, "root@elsewhere.example"),
+        ("uid", "mira"),
+        ("isMemberOf", "atlas"),
+        ("eduPersonAssurance", high),
+    ];
     let content = SamlResponseBuilder {
         authn_context: "https://refeds.org/profile/mfa",
         clock_skew_seconds: 30,
@@ -195,6 +175,139 @@ async fn encrypted_assertion_provides_groups_assurance_and_mfa() -> Result<()> {
         &content.render_unsigned_response("").replace("status:Success", "status:Responder"),
     );
     ensure!(page_contains(&post_cross_site(&fixture, &mut browser, &error_form).await?, "was not completed"));
+    fixture.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn entra_id_and_okta_users_get_their_names_with_the_preset() -> Result<()> {
+    if !saml::is_installed() {
+        return skip_test("this needs xmlsec1");
+    }
+    let (fixture, key) = start_with_idp(1, &json!({ "trust_addresses": "true" })).await?;
+    let claim = |name| format!("http://schemas.xmlsoap.org/ws/2005/05/identity/claims/{name}");
+    let [email, surname] = ["emailaddress", "surname"].map(claim);
+    for (format, name_id, attributes, user_name) in [
+        ("1.1:nameid-format:emailAddress", "mira@u0.example", &[][..], "mira@u0.example"),
+        ("1.1:nameid-format:unspecified", "okta4711", &[], "okta4711"),
+        (
+            "2.0:nameid-format:persistent",
+            "x9/Z+q==",
+            &[(email.as_str(), "jo@u0.example"), (surname.as_str(), "Berg")],
+            "jo@u0.example",
+        ),
+    ] {
+        let (mut browser, content) = start_login(&fixture, 0).await?;
+        let content =
+            SamlResponseBuilder { name_id: ("transient", name_id.to_owned()), ..content.with_attributes(attributes) };
+        let assertion = content.render_signable_assertion().replace("2.0:nameid-format:transient", format);
+        let form = build_form("/saml/SSO", "SAMLResponse", &content.render_unsigned_response(&key.sign(&assertion)?));
+        let page = post_cross_site(&fixture, &mut browser, &form).await?;
+        ensure!(is_signed_in(&mut browser).await?, "{format}: {page:?}");
+        let user = fixture.get_user(user_name).await?;
+        ensure!(!user_name.contains('@') || user["emails"][0]["value"] == user_name, "{user}");
+        ensure!(attributes.is_empty() || user.to_string().contains("Berg"), "{user}");
+    }
+    fixture.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn email_name_id_identifies_a_user_only_if_nothing_better_is_sent() -> Result<()> {
+    if !saml::is_installed() {
+        return skip_test("this needs xmlsec1");
+    }
+    let (fixture, key) = start_with_idp(1, &json!({ "user_name_from": "uid" })).await?;
+    let sign_in_as = async |email: &str, attributes: &[(&str, &str)]| {
+        let (mut browser, content) = start_login(&fixture, 0).await?;
+        let content =
+            SamlResponseBuilder { name_id: ("transient", email.to_owned()), ..content.with_attributes(attributes) };
+        let assertion = content
+            .render_signable_assertion()
+            .replace("2.0:nameid-format:transient", "1.1:nameid-format:emailAddress");
+        let form = build_form("/saml/SSO", "SAMLResponse", &content.render_unsigned_response(&key.sign(&assertion)?));
+        let page = post_cross_site(&fixture, &mut browser, &form).await?;
+        sub_claim(&fixture.finish_sign_in(&mut browser, page).await?)
+    };
+    let first = sign_in_as("office@u0.example", &[(SUBJECT_ID, "1@u0.example"), ("uid", "ada")]).await?;
+    ensure!(sign_in_as("office@u0.example", &[(SUBJECT_ID, "2@u0.example"), ("uid", "ben")]).await? != first);
+
+    // A user keeps their account when the IdP begins to send a better identifier.
+    let mira = sign_in_as("mira@u0.example", &[("uid", "mira")]).await?;
+    ensure!(sign_in_as("mira@u0.example", &[(SUBJECT_ID, "3@u0.example"), ("uid", "mira")]).await? == mira);
+    fixture.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn assertion_in_advice_is_ignored() -> Result<()> {
+    if !saml::is_installed() {
+        return skip_test("this needs xmlsec1");
+    }
+    let (fixture, key) = start_with_idp(1, &json!({})).await?;
+    let (mut browser, content) = start_login(&fixture, 0).await?;
+    let advice = SamlResponseBuilder::new(0, "", "", "").with_attributes(&[(EPPN, "root@u0.example")]);
+    let advice = format!("<a:Advice>{}</a:Advice><a:AuthnStatement", advice.render_unsigned_assertion());
+    let content = content.with_attributes(&[MIRA]);
+    let assertion = key.sign(&content.render_signable_assertion().replace("<a:AuthnStatement", &advice))?;
+    let form = build_form("/saml/SSO", "SAMLResponse", &content.render_unsigned_response(&assertion));
+    let page = post_cross_site(&fixture, &mut browser, &form).await?;
+    ensure!(sub_claim(&fixture.finish_sign_in(&mut browser, page).await?)? == fixture.get_user(MIRA.1).await?["id"]);
+    fixture.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn indigo_alias_in_id_from_finds_an_imported_link() -> Result<()> {
+    if !saml::is_installed() {
+        return skip_test("this needs xmlsec1");
+    }
+    let (fixture, key) = start_with_idp(1, &json!({ "id_from": "cernPersonId" })).await?;
+    let attribute = "http://schemas.xmlsoap.org/claims/PersonID";
+    let mira = TestUser::create(fixture.admin(), &fixture.realm, "mira").await?;
+    let issuer = entity_id(0);
+    fixture.woadctl(&format!(
+        "user linked-account add main mira --kind saml --issuer {issuer} --subject {attribute}:4711"
+    ))?;
+    ensure!(sub_claim(&sign_in(&fixture, 0, &key, &[(attribute, "4711")]).await?)? == mira.id.as_str());
+    fixture.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn clock_may_be_five_minutes_off() -> Result<()> {
+    if !saml::is_installed() {
+        return skip_test("this needs xmlsec1");
+    }
+    let (fixture, key) = start_with_idp(1, &json!({})).await?;
+    for (clock_skew_seconds, is_accepted) in [(90, true), (290, true), (600, false)] {
+        let (mut browser, content) = start_login(&fixture, 0).await?;
+        let content = SamlResponseBuilder { clock_skew_seconds, ..content.with_attributes(&[MIRA]) };
+        post_cross_site(&fixture, &mut browser, &build_signed_form(&key, &content)?).await?;
+        ensure!(is_signed_in(&mut browser).await? == is_accepted, "{clock_skew_seconds}");
+    }
+    fixture.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn rejections_are_logged_with_their_idp_and_its_own_refusal_is_shown() -> Result<()> {
+    if !saml::is_installed() {
+        return skip_test("this needs xmlsec1");
+    }
+    let (fixture, key) = start_with_idp(1, &json!({})).await?;
+    let (mut browser, content) = start_login(&fixture, 0).await?;
+    let declined = build_failure_form(&content, "AuthnFailed", "Account &lt;b&gt; locked");
+    let page = post_cross_site(&fixture, &mut browser, &declined).await?;
+    assert_rejected(&page, 403, "Responder, AuthnFailed: Account <b> locked")?;
+    ensure!(!page.response()?.body.contains("<b>"));
+    // The status is not signed, so it is shown only to the browser that made the request.
+    let page = post_cross_site(&fixture, &mut start_login(&fixture, 0).await?.0, &declined).await?;
+    assert_rejected(&page, 403, "did not request it")?;
+
+    let (mut browser, content) = start_login(&fixture, 0).await?;
+    let from_the_future = SamlResponseBuilder { clock_skew_seconds: 600, ..content };
+    post_cross_site(&fixture, &mut browser, &build_signed_form(&key, &from_the_future)?).await?;
+    log_in_at_idp(&fixture, 0, &key, &[]).await?;
+    let node = fixture.cluster.node(0)?;
+    for reason in ["AuthnFailed", "clock ahead", "which id_from specifies"] {
+        let names_sender = |line: &str| line.contains(reason) && line.contains(&entity_id(0)) && line.contains("uni");
+        eventually(reason, TIMEOUT, async || node.log().lines().any(names_sender).then_some(())).await?;
+    }
     fixture.cluster.finish().await
 }
 

@@ -77,6 +77,8 @@ impl Fixture {
             acs_url: ACS_URL.into(),
             logout_url: String::new(),
             keys: &self.decryption_keys,
+            publishes_encryption_keys: true,
+            unsigned_cbc_idps: Vec::new(),
         };
         let posted = BASE64_STANDARD.encode(response);
         let mut result = Err(SamlError::Unsigned);

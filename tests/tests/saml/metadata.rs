@@ -85,3 +85,29 @@ fn metadata_is_read_as_other_tools_sign_and_nest_it() -> Result<()> {
         Ok(())
     })
 }
+
+#[test]
+fn entity_that_exceeds_a_limit_is_skipped_or_named() -> Result<()> {
+    with_fixture(|fixture| {
+        let idp = |number| entity_descriptor(number, &[&fixture.sp_key], &[]);
+        let with_extension = |content: &str| idp(1).replacen("<Extensions>", &format!("<Extensions>{content}"), 1);
+        let attributes = (0..200).map(|number| format!(" a{number}='1' xmlns:p{number}='urn:{number}'"));
+        let attributes = attributes.collect::<Vec<_>>().concat();
+        for (content, outcome) in [
+            (format!("<a>{}</a>", "x".repeat(5 << 20)), "too large: at most 4 MiB per entity".to_owned()),
+            (format!("<a{attributes}/>"), saml::entity_id(1)),
+        ] {
+            let document = federation_metadata(&fixture.idp_key, [idp(0), with_extension(&content), idp(2)], 600)?;
+            let signers = certificate::parse_pem(&fixture.idp_key.certificate);
+            metadata::verify(document.as_bytes(), &signers, saml::unix_now())?;
+            ensure!(read_entities(&document)? == [saml::entity_id(0), outcome, saml::entity_id(2)]);
+        }
+        let signed = federation_metadata(&fixture.idp_key, [idp(0), with_extension("<a/>")], 600)?;
+        let too_deep = replace_once(&signed, "<a/>", &"<a>".repeat(300))?;
+        let signers = certificate::parse_pem(&fixture.idp_key.certificate);
+        let error =
+            metadata::verify(too_deep.as_bytes(), &signers, saml::unix_now()).map_err(|error| error.to_string());
+        ensure!(error.as_ref().is_err_and(|error| error.ends_with(&saml::entity_id(1))), "{error:?}");
+        Ok(())
+    })
+}

@@ -86,17 +86,17 @@ fn unsolicited_assertion_is_rejected() -> Result<()> {
 }
 
 #[test]
-fn expired_or_future_assertion_is_rejected_allowing_a_minute_of_clock_skew() -> Result<()> {
+fn expired_or_future_assertion_is_rejected_allowing_five_minutes_of_clock_skew() -> Result<()> {
     with_fixture(|fixture| {
         let with_skew = |ahead| {
             fixture.signed_response(&SamlResponseBuilder { clock_skew_seconds: ahead, ..response_about("mira") })
         };
         ensure!(
-            fixture.assert_accepted(&with_skew(30)?)? == "mira"
-                && fixture.assert_accepted(&with_skew(-300)?)? == "mira"
+            fixture.assert_accepted(&with_skew(290)?)? == "mira"
+                && fixture.assert_accepted(&with_skew(-540)?)? == "mira"
         );
-        fixture.assert_rejected(with_skew(-361)?, "expired")?;
-        fixture.assert_rejected(with_skew(200)?, "not valid yet")?;
+        fixture.assert_rejected(with_skew(-601)?, "expired")?;
+        fixture.assert_rejected(with_skew(400)?, "not valid yet")?;
         fixture.assert_rejected(fixture.signed_response_with("NotOnOrAfter", "Other")?, "NotOnOrAfter")
     })
 }
@@ -210,7 +210,7 @@ fn aes_gcm_is_accepted_and_aes_cbc_only_in_a_signed_response() -> Result<()> {
         // Encryption proves nothing about the sender, because anyone can encrypt to Woad's key.
         fixture.assert_rejected(
             encrypt_in_unsigned_response(fixture, &unsigned_assertion, "aes128-gcm", OAEP)?,
-            "not signed",
+            "not issued and signed by the sender",
         )?;
         fixture.assert_rejected(encrypt_in_signed_response(fixture, &signed, "aes128-gcm", "rsa-1_5")?, "rsa-1_5")?;
         let response = encrypt_in_unsigned_response(fixture, &signed, "aes128-gcm", OAEP)?;
@@ -220,6 +220,37 @@ fn aes_gcm_is_accepted_and_aes_cbc_only_in_a_signed_response() -> Result<()> {
         fixture.decryption_keys =
             SamlKeyPairs::parse(&format!("{next}Bag Attributes\n{}", fixture.sp_key.combined_pem()))?;
         fixture.assert_accepted(&response).map(drop)
+    })
+}
+
+#[test]
+fn comment_cannot_hide_the_random_bytes_of_a_spliced_ciphertext() -> Result<()> {
+    with_fixture(|fixture| {
+        let with_comment = |comment: &str| {
+            let assertion = replace_once(&response_about("mira").render_unsigned_assertion(), "<a:Subject>", comment)?;
+            encrypt_in_signed_response(fixture, &assertion, "aes128-cbc", OAEP)
+        };
+        fixture.assert_accepted(&with_comment("<!-- text --><a:Subject>")?)?;
+        fixture.assert_rejected(with_comment("<!-- \u{1}\u{7} --><a:Subject>")?, "the encrypted content is damaged")
+    })
+}
+
+#[test]
+fn name_id_encrypted_with_aes_cbc_must_be_qualified_by_its_issuer() -> Result<()> {
+    with_fixture(|fixture| {
+        let with_name_id = |cipher: &str, qualifier: &str| {
+            let name_id = format!(r#"<a:NameID NameQualifier="{qualifier}">jo</a:NameID>"#);
+            let encrypted = encrypt_element(&name_id, &fixture.sp_key.certificate, cipher, OAEP)?;
+            let content = response_about("mira");
+            let assertion = content.render_signable_assertion().replace("a:NameID", "a:Other");
+            let subject = format!("<a:Subject><a:EncryptedID>{encrypted}</a:EncryptedID>");
+            let signed = fixture.idp_key.sign(&replace_once(&assertion, "<a:Subject>", &subject)?)?;
+            anyhow::Ok(content.render_unsigned_response(&signed))
+        };
+        ensure!(fixture.assert_accepted(&with_name_id("aes128-gcm", "")?)? == "jo");
+        ensure!(fixture.assert_accepted(&with_name_id("aes128-cbc", &saml::entity_id(0))?)? == "jo");
+        fixture.assert_rejected(with_name_id("aes128-cbc", "")?, "the encrypted content is damaged")?;
+        fixture.assert_rejected(with_name_id("aes128-cbc", &saml::entity_id(1))?, "the encrypted content is damaged")
     })
 }
 

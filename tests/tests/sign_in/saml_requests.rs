@@ -250,3 +250,23 @@ async fn custom_claim_gives_aws_one_attribute_value_for_each_role() -> Result<()
     assert_error_status(&browser.submit(&authn_request_form("", "")).await?, "")?;
     fixture.cluster.finish().await
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn unsigned_logout_asks_the_user_and_a_start_at_woad_uses_the_listed_name_id_format() -> Result<()> {
+    let key = SamlKey::new()?;
+    let (fixture, mut browser, first) = start_signed_in([&key, &key]).await?;
+    let transient = "urn:oasis:names:tc:SAML:2.0:nameid-format:transient";
+    let is_signing_requests = false;
+    let metadata = sp_metadata("blog", &key, is_signing_requests)
+        .replace("<AssertionConsumer", &format!("<NameIDFormat>{transient}</NameIDFormat><AssertionConsumer"));
+    create_client(&fixture, "blog", json!({ "saml_metadata": metadata })).await?.expect_status(201)?;
+    let started = decode_response(&browser.open("/saml/idp/start/blog").await?)?;
+    ensure!(started.contains(transient) && !first.contains(transient), "{started}");
+
+    let name_id = format!("<saml:NameID>{}</saml:NameID>", fixture.user.id);
+    let page = browser.submit(&build_form("logout", &build_message("LogoutRequest", "wiki", "", &name_id))).await?;
+    ensure!(!browser.open("/account").await?.has_input("username"));
+    browser.submit(&page.form("csrf")?).await?;
+    ensure!(browser.open("/account").await?.has_input("username"));
+    fixture.cluster.finish().await
+}

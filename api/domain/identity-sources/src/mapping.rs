@@ -95,6 +95,14 @@ pub enum MappingError {
     /// The attribute or claim with this name is absent or is not a usable ID.
     #[error("{0}, which id_from specifies, is missing or is not a usable id")]
     MissingId(String),
+    /// A SAML IdP sent only identifiers in domains for which it is not authoritative.
+    #[error("the identifier's domain {domain:?} is not among the scopes in the provider's metadata: {scopes:?}")]
+    IdOutOfScope {
+        /// The domain of the first identifier; empty if it has none.
+        domain: String,
+        /// The IdP's scopes.
+        scopes: String,
+    },
     /// The user has more groups than the provider puts into a token, so it omitted all of them.
     #[error("the provider omitted the claim {0} because the user belongs to too many groups")]
     GroupOverage(String),

@@ -242,6 +242,13 @@ fn build_patch(
         let attribute = field.scim_attribute().to_owned();
         let mut value = value.as_str();
         if *field == MappableField::Email {
+            // An address outside the scopes of a federation's IdP neither replaces nor removes the stored one.
+            let trusts_scoped =
+                source.is_on(source_setting::FEDERATION) && source.is_on(source_setting::TRUST_ADDRESSES);
+            if trusts_scoped && !value.is_empty() && user.verified_email().is_none() {
+                managed.fields.extend(before.contains(&attribute).then_some(attribute));
+                continue;
+            }
             value = user.verified_email().unwrap_or_default();
             let has_email = row.emails.iter().any(|email| fold::email(&email.value) == fold::email(value));
             if !value.is_empty() && !has_email && is_email_taken(tx, realm, source, value, id)? {

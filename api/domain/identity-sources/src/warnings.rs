@@ -6,7 +6,7 @@ use serde::Serialize;
 use woad_identity::users::identity_source::MetadataFeed;
 use woad_settings::source_setting::{self, SourceKind};
 
-use crate::saml_sp::idps;
+use crate::saml_sp::{feeds, idps};
 use crate::source::SourceConfig;
 use crate::validate::{latest_certificate_expiry, parse_end_of_day};
 use crate::{scim_keys, sync_runs};
@@ -51,6 +51,12 @@ pub enum SourceWarning {
     SyncFailed,
     /// A SAML metadata feed returned no valid metadata. Its previous metadata stays in use until it expires.
     MetadataFailed,
+    /// The metadata of a SAML feed expires soon, and the feed has published nothing newer.
+    MetadataEnds {
+        /// The expiry time, in ms.
+        #[serde(rename = "ends_ms")]
+        expires_ms: u64,
+    },
     /// A user who signed in for the first time got no account, because another user has their email address.
     EmailConflict {
         /// The time of the last such sign-in, in ms.
@@ -87,6 +93,10 @@ pub fn list_warnings(read: &impl Read, source: &SourceConfig) -> Result<Vec<Sour
     let has_failed =
         |feed: &MetadataFeed| !feed.last_error.is_empty() || (1..=read.now().0).contains(&feed.valid_until_ms);
     let last_key = keys.iter().map(|key| if key.row.expires_ms == 0 { u64::MAX } else { key.row.expires_ms }).max();
+    let metadata_expiry = feeds::list_valid(source, &state, read.now().0)
+        .filter(|feed| feeds::is_running_out(source, feed, read.now().0))
+        .map(|feed| feed.valid_until_ms)
+        .min();
     let warnings = [
         parse_end_of_day(source.text(source_setting::SECRET_ENDS))
             .filter(expires_soon)
@@ -102,6 +112,7 @@ pub fn list_warnings(read: &impl Read, source: &SourceConfig) -> Result<Vec<Sour
             && state.last_report.is_some_and(|last| !last.error.is_empty() && !last.dry_run))
         .then_some(SourceWarning::SyncFailed),
         (source.is_synchronised() && state.feeds.iter().any(has_failed)).then_some(SourceWarning::MetadataFailed),
+        metadata_expiry.map(|expires_ms| SourceWarning::MetadataEnds { expires_ms }),
         (source.text(source_setting::EQUAL_ADDRESSES) == "refuse"
             && read.now().0 < state.email_conflict_ms + CONFLICT_WARNING_MS)
             .then_some(SourceWarning::EmailConflict { at_ms: state.email_conflict_ms }),

@@ -19,7 +19,7 @@ use crate::testing::{id, vo};
 use crate::tokens::{custom_claim, token};
 use crate::users::admin_role::{Role, RoleHolder};
 use crate::users::app_role::{self, RoleDefinition, RoleName};
-use crate::users::identity_source::GroupBindings;
+use crate::users::identity_source::{GroupBindings, MetadataFeed, SyncStates};
 use crate::users::{access_review, admin_role, organisation};
 
 const USER: UserId = UserId([1; 16]);
@@ -264,6 +264,7 @@ fn delivery_and_upstream_records() {
         is_presumed_recent: true,
         mfa_requested: true,
         sealed_id_token: vec![6],
+        session_expires_ms: None,
     };
     let evidence = AuthenticationEvidence { upstream: Some(Box::new(upstream)), ..Default::default() };
     record!(lines, Sessions, (vo(), crate::opaque_token::TokenHash::digest(b"s")), {
@@ -294,4 +295,36 @@ fn custom_claims_and_workload_issuers() {
         issuer: text("i"), jwks: text("k"), max_lifetime_seconds: 3, created_revision: 4
     });
     compare("tables-claims-and-workloads.txt", &lines);
+}
+
+#[test]
+fn federations() {
+    let mut lines = String::new();
+    let verification = client::ChainVerification {
+        chain_expires_ms: 1,
+        anchor_keys: vec![vec![2]],
+        trust_marks: vec![text("m")],
+        configuration: text("c"),
+    };
+    let trust = client::FederationTrust {
+        anchor: text("a"),
+        expires_at_ms: 2,
+        resolved_ms: 3,
+        explicit: true,
+        verification: Some(verification),
+    };
+    let service_provider = woad_saml::SamlSp { name_id_format: text("f"), ..Default::default() };
+    let saml = client::SamlSettings { service_provider, minimum_context: true, ..Default::default() };
+    record!(lines, client::Clients, (vo(), crate::ClientId::parse("c").unwrap()), {
+        trust: Some(Box::new(trust)), saml: Some(Box::new(saml)), ..Default::default()
+    });
+    let upstream = session::UpstreamEvidence { session_expires_ms: Some(7), ..Default::default() };
+    let evidence = session::AuthenticationEvidence { upstream: Some(Box::new(upstream)), ..Default::default() };
+    record!(lines, session::Sessions, (vo(), TokenHash::digest(b"s")), {
+        separate_evidence: vec![evidence], ..Default::default()
+    });
+    record!(lines, SyncStates, (vo(), crate::SourceId::parse("s").unwrap()), {
+        feeds: vec![MetadataFeed { first_loaded_ms: 5, ..Default::default() }], ..Default::default()
+    });
+    compare("tables-federations.txt", &lines);
 }

@@ -127,6 +127,7 @@ pub(crate) async fn handle(services: Services, mut call: ClientCall) -> Result<R
         services.device_flow.admit(&call.context, "device codes")?;
     }
     crate::client_document::refresh(&services, &mut call, IfUnknown::Reject).await?;
+    crate::federation::renew_caller(&services, &mut call).await;
     let result = issue_codes(&services, &call).await;
     if let Err(DeviceCodeError::Client(auth_error)) = &result {
         auth_error.record_failure(&services, &call);

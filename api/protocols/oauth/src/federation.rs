@@ -1,16 +1,16 @@
-//! OpenID Federation 1.0: the realm's entity configuration, and explicit client registration.
+//! OpenID Federation 1.0: the realm's entity configuration, and client registration.
 
 use axum::response::{IntoResponse as _, Response};
 use http::StatusCode;
 use http::header::CONTENT_TYPE;
 use raft_store_core::{Freshness, StoredRecord};
 use serde_json::Value;
-use woad_connectors::federation::{self as federation_connector, FederationRegistrationError};
+use woad_connectors::federation::{self as federation_connector, FederationRegistrationError, SignedProof};
 use woad_http::media_type::MediaType;
 use woad_http::services::RandomError;
 use woad_http::{
-    ErrorFormat, OAuthError, OAuthErrorCode, OptionalAuthCall, PublicCall, RegistrationOutcome, RequestContext,
-    Services, UnavailableError,
+    ClientCall, ErrorFormat, OAuthError, OAuthErrorCode, OptionalAuthCall, PublicCall, RegistrationOutcome,
+    RequestContext, Services, UnavailableError,
 };
 use woad_identity::protocols::openid_federation::{self, EntityKey};
 use woad_identity::realms::realm::Realms;
@@ -109,4 +109,23 @@ pub(crate) async fn register(services: Services, mut call: OptionalAuthCall) -> 
         |failure| Ok(error_response(failure)),
         |claims| signed_response(&key, "explicit-registration-response+jwt", &claims),
     )
+}
+
+/// Makes the call's client ID a client if it is that of a federation entity, or renews its trust chain if that is due.
+pub(crate) async fn register_caller(services: &Services, call: &mut ClientCall) {
+    let ClientCall { context, realm, credentials, .. } = call;
+    let proof = credentials.assertion().map(SignedProof::Assertion);
+    if federation_connector::register_automatically(services, (context, realm), &credentials.client_id, proof).await {
+        // The client may have another `jwks_uri` now.
+        Box::pin(services.complete_proof(context, realm, credentials)).await;
+    }
+}
+
+/// Renews the trust chain of the call's client if it is a member of a federation and that is due.
+pub(crate) async fn renew_caller(services: &Services, call: &mut ClientCall) {
+    let ClientCall { context, realm, credentials, .. } = call;
+    let proof = credentials.assertion().map(SignedProof::Assertion);
+    if federation_connector::renew_trust_chain(services, (context, realm), &credentials.client_id, proof).await {
+        Box::pin(services.complete_proof(context, realm, credentials)).await;
+    }
 }

@@ -69,7 +69,8 @@ fn look_up_token(
 }
 
 /// Handles the request with a linearizable read, so that no replica reports a token as active that another has revoked.
-pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Response, OAuthError> {
+pub(crate) async fn handle(services: Services, mut call: ClientCall) -> Result<Response, OAuthError> {
+    crate::federation::renew_caller(&services, &mut call).await;
     let missing_token = || OAuthError::new(OAuthErrorCode::InvalidRequest, "Missing parameter: token");
     let token = call.form.get("token").ok_or_else(missing_token)?;
     let outcome = if call.credentials.is_single_use() {

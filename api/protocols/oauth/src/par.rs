@@ -7,7 +7,6 @@ use http::StatusCode;
 use raft_store_core::{AbortError, Read as _, StoreError, Table as _, Tx, TxDecision};
 use serde_json::json;
 use woad_connectors::client_document::IfUnknown;
-use woad_connectors::federation::register_automatically;
 use woad_http::services::RandomError;
 use woad_http::{ClientCall, OAuthError, OAuthErrorCode, Services, UnavailableError};
 use woad_identity::clients::client::{AuthMethod, FetchedKeys};
@@ -75,7 +74,7 @@ fn store_request(
     let parsed = match incoming {
         _ if tx.level() < PushedRequests::SINCE => Err(PushError::UpgradeNotFinalised),
         Ok(IncomingRequest::Plain(parsed)) => Ok(parsed.as_ref().clone()),
-        Ok(IncomingRequest::Signed(signed)) => signed.verify(tx, realm, fetched)?.map_err(PushError::from),
+        Ok(IncomingRequest::Signed(signed)) => signed.verify_once(tx, realm, fetched)?.map_err(PushError::from),
         Ok(IncomingRequest::Pushed(_)) => Err(PushError::RequestUriNotAllowed),
         Err(failure) => Err(failure.clone().into()),
     };
@@ -107,10 +106,7 @@ pub(crate) async fn handle(services: Services, mut call: ClientCall) -> Result<R
     if call.credentials.method == AuthMethod::None {
         services.device_flow.admit(&call.context, "pushed requests")?;
     }
-    // An OpenID Federation entity becomes a client on its first request.
-    if register_automatically(&services, (&call.context, &call.realm), &call.credentials.client_id).await {
-        services.complete_proof(&call.context, &call.realm, &mut call.credentials).await;
-    }
+    crate::federation::register_caller(&services, &mut call).await;
     crate::client_document::refresh(&services, &mut call, IfUnknown::Reject).await?;
     let pushed = push_request(&services, &call).await;
     services.count_client_request(&call);

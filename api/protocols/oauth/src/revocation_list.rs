@@ -40,7 +40,8 @@ fn load_page(
 
 /// Handles the request with a linearizable read, so that the list has every revocation that any replica has
 /// acknowledged.
-pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Response, OAuthError> {
+pub(crate) async fn handle(services: Services, mut call: ClientCall) -> Result<Response, OAuthError> {
+    crate::federation::renew_caller(&services, &mut call).await;
     let since = call.form.get("since").map_or(Ok(0), str::parse);
     let since = since.map_err(|_| {
         OAuthError::new(OAuthErrorCode::InvalidRequest, "since must be the position of an earlier list")

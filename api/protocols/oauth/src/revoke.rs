@@ -25,7 +25,8 @@ fn evaluate(
 
 /// Responds with 200 once the revocation is on a quorum's disks, or immediately if the token is unknown, is already
 /// invalid, or belongs to another client.
-pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Response, OAuthError> {
+pub(crate) async fn handle(services: Services, mut call: ClientCall) -> Result<Response, OAuthError> {
+    crate::federation::renew_caller(&services, &mut call).await;
     let missing_token = || OAuthError::new(OAuthErrorCode::InvalidRequest, "Missing parameter: token");
     let token = call.form.get("token").ok_or_else(missing_token)?;
     let outcome =

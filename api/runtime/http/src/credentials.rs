@@ -152,6 +152,12 @@ impl Credentials {
         matches!(self.proof.as_deref(), Some(KeyProof::Assertion(..) | KeyProof::Workload(..)))
     }
 
+    /// Returns the client assertion, which has not been verified.
+    #[must_use]
+    pub fn assertion(&self) -> Option<&Assertion> {
+        if let Some(KeyProof::Assertion(assertion, _)) = self.proof.as_deref() { Some(assertion) } else { None }
+    }
+
     /// Returns whether the credentials are single-use, so that the operation must record their use.
     #[must_use]
     pub fn is_single_use(&self) -> bool {

@@ -62,6 +62,10 @@ pub(super) struct ClientFieldArgs {
     /// Whether to encrypt the SAML assertions for this client.
     #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     saml_encrypt: Option<bool>,
+    /// Whether a SAML request for a password sign-in also admits users who signed in another way, such as with a
+    /// passkey.
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
+    saml_minimum_context: Option<bool>,
     /// URL at which the client publishes its keys, instead of --jwks.
     #[arg(long, value_name = "URL", conflicts_with = "jwks")]
     jwks_uri: Option<String>,

@@ -174,12 +174,13 @@ const LEADING_FIELDS: [(&str, &str); 18] = [
     ("contacts", "contacts"),
 ];
 /// The fields shown after those that `woad_settings` declares.
-const TRAILING_FIELDS: [(&str, &str); 24] = [
+const TRAILING_FIELDS: [(&str, &str); 25] = [
     ("logo hash", "logo_hash"),
     ("SAML entity ID", "saml_entity_id"),
     ("SAML name ID", "saml_name_id"),
     ("SAML attributes", "saml_attributes"),
     ("SAML encrypted", "saml_encrypt"),
+    ("SAML context is a minimum", "saml_minimum_context"),
     ("SAML logout URI", "saml_logout_uri"),
     ("SAML certificates", "saml_certificates"),
     ("trust anchor", "trust_anchor"),

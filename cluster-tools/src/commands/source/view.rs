@@ -21,6 +21,7 @@ fn format_warning(warning: &Value) -> String {
         "waiting" => {
             format!("{0} users are missing: woadctl source sync --suspend-up-to {0}", format_cell(warning, "people"))
         }
+        "metadata_ends" => format!("its metadata expires {expires}, and no newer version has been loaded"),
         "metadata_failed" => "its metadata could not be loaded".to_owned(),
         _ => "the source could not be read".to_owned(),
     }

@@ -12,18 +12,56 @@ use super::scope::NamespaceScope;
 use crate::error::{SamlError, sanitize};
 use crate::namespaces::XML;
 
-const MAX_DEPTH: usize = 64;
-const MAX_ATTRIBUTES: usize = 64;
-/// Maximum number of namespaces in scope at one element. A federation declares those of all its members on the root.
-const MAX_NAMESPACES: usize = 128;
-const TOO_MANY_ATTRIBUTES: SamlError = SamlError::TooLarge("64 attributes and 128 namespaces per element");
-/// Maximum size of a namespace URI, because the canonical form may repeat it on every element.
-const MAX_NAMESPACE_BYTES: usize = 256;
-/// Maximum size of an element that is read as a tree, and of any other token. It is large because identity providers
-/// embed their logos in their metadata.
-const MAX_TOKEN_BYTES: u64 = 4 * 1024 * 1024;
-/// Maximum number of elements and text nodes in an element that is read as a tree.
+/// Maximum size of an element that is read as a tree. It is large because identity providers embed their logos in their
+/// metadata.
+const MAX_ELEMENT_BYTES: u64 = 4 * 1024 * 1024;
+/// Maximum number of tags and text nodes in an element that is read as a tree.
 const MAX_NODES: usize = 20_000;
+
+/// The limits beyond which a document cannot be read any further.
+#[derive(Clone, Copy)]
+pub(crate) struct StreamLimits {
+    depth: usize,
+    attributes: usize,
+    /// The number of namespaces in scope at one element.
+    namespaces: usize,
+    /// The size of a namespace URI, which the canonical form may repeat on every element.
+    namespace_bytes: usize,
+    token_bytes: u64,
+    /// Descriptions of these limits for errors.
+    depth_label: &'static str,
+    attributes_label: &'static str,
+    namespace_label: &'static str,
+    token_label: &'static str,
+}
+
+impl StreamLimits {
+    /// The limits for input that anyone can send.
+    pub(crate) const MESSAGE: Self = Self {
+        depth: 64,
+        attributes: 64,
+        namespaces: 128,
+        namespace_bytes: 256,
+        token_bytes: MAX_ELEMENT_BYTES,
+        depth_label: "64 levels of elements",
+        attributes_label: "64 attributes and 128 namespaces per element",
+        namespace_label: "256 bytes in a namespace",
+        token_label: "4 MiB per tag or text",
+    };
+    /// The limits for a metadata feed. They are higher, because one member that exceeds them stops the whole feed, and
+    /// because a federation declares the namespaces of all its members on the root.
+    pub(crate) const FEED: Self = Self {
+        depth: 256,
+        attributes: 1024,
+        namespaces: 1024,
+        namespace_bytes: 1024,
+        token_bytes: 32 * 1024 * 1024,
+        depth_label: "256 levels of elements",
+        attributes_label: "1,024 attributes and 1,024 namespaces per element",
+        namespace_label: "1,024 bytes in a namespace",
+        token_label: "32 MiB per tag or text",
+    };
+}
 
 /// A token of an XML document.
 pub(crate) enum XmlToken {
@@ -40,6 +78,7 @@ pub(crate) enum XmlToken {
 pub(crate) struct XmlReader<R> {
     inner: quick_xml::Reader<Take<R>>,
     buffer: Vec<u8>,
+    limits: StreamLimits,
     /// The namespaces in scope outside the document.
     outer: NamespaceScope,
     /// The namespaces in scope at each open element.
@@ -51,7 +90,7 @@ fn malformed(reason: impl std::fmt::Display) -> SamlError {
 }
 
 /// Decodes UTF-8 and normalises line endings according to XML 1.0 §2.11.
-fn decode_text(bytes: &[u8]) -> Result<Cow<'_, str>, SamlError> {
+pub(crate) fn decode_text(bytes: &[u8]) -> Result<Cow<'_, str>, SamlError> {
     let text = str::from_utf8(bytes).map_err(|_| malformed("the document is not in UTF-8"))?;
     if bytes.iter().any(|byte| *byte < b' ' && !b"\t\n\r".contains(byte)) {
         return Err(malformed("the document has control characters, or is not in UTF-8"));
@@ -84,12 +123,12 @@ fn resolve_name(scope: &NamespaceScope, raw_name: &str, kind: NameKind) -> Resul
     Ok(QualifiedName { namespace, local: local.to_owned(), prefix })
 }
 
-fn parse_start_tag(start: &BytesStart<'_>, outer: NamespaceScope) -> Result<Element, SamlError> {
+fn parse_start_tag(start: &BytesStart<'_>, outer: NamespaceScope, limits: StreamLimits) -> Result<Element, SamlError> {
     let mut raw_attributes = Vec::new();
     let mut declared = Vec::new();
     for (count, attribute) in start.attributes().enumerate() {
-        if count == MAX_ATTRIBUTES + MAX_NAMESPACES {
-            return Err(TOO_MANY_ATTRIBUTES);
+        if count == limits.attributes + limits.namespaces {
+            return Err(SamlError::TooLarge(limits.attributes_label));
         }
         let attribute = attribute.map_err(malformed)?;
         let name = decode_text(attribute.key.0)?;
@@ -101,18 +140,18 @@ fn parse_start_tag(start: &BytesStart<'_>, outer: NamespaceScope) -> Result<Elem
             Some(prefix) if prefix == "xml" || (name != "xmlns" && (prefix.is_empty() || value.is_empty())) => {
                 return Err(malformed(format_args!("{name} is not a valid namespace declaration")));
             }
-            Some(_) if value.len() > MAX_NAMESPACE_BYTES => {
-                return Err(SamlError::TooLarge("256 bytes in a namespace"));
+            Some(_) if value.len() > limits.namespace_bytes => {
+                return Err(SamlError::TooLarge(limits.namespace_label));
             }
             Some(prefix) if outer.get(prefix).is_some_and(|(_, known)| **known == value) => {}
             Some(prefix) => declared.push((prefix.into(), value.into())),
             None => raw_attributes.push((name, value)),
         }
     }
-    if raw_attributes.len() > MAX_ATTRIBUTES
-        || (!declared.is_empty() && declared.len() + outer.bindings().count() > MAX_NAMESPACES)
+    if raw_attributes.len() > limits.attributes
+        || (!declared.is_empty() && declared.len() + outer.bindings().count() > limits.namespaces)
     {
-        return Err(TOO_MANY_ATTRIBUTES);
+        return Err(SamlError::TooLarge(limits.attributes_label));
     }
     let own_declarations = declared.len();
     let scope = outer.with_bindings(declared);
@@ -131,10 +170,10 @@ fn parse_start_tag(start: &BytesStart<'_>, outer: NamespaceScope) -> Result<Elem
 impl<R: BufRead> XmlReader<R> {
     /// Creates a reader. For a decrypted element, `outer` holds the namespaces in scope at its original position; for a
     /// document it is empty.
-    pub(crate) fn new(input: R, outer: NamespaceScope) -> Self {
-        let mut inner = quick_xml::Reader::from_reader(input.take(MAX_TOKEN_BYTES));
+    pub(crate) fn new(input: R, outer: NamespaceScope, limits: StreamLimits) -> Self {
+        let mut inner = quick_xml::Reader::from_reader(input.take(limits.token_bytes));
         inner.config_mut().expand_empty_elements = true;
-        Self { inner, buffer: Vec::new(), outer, scopes: Vec::new() }
+        Self { inner, buffer: Vec::new(), limits, outer, scopes: Vec::new() }
     }
 
     /// Reads the next token, or returns `None` at the end of the input.
@@ -143,14 +182,15 @@ impl<R: BufRead> XmlReader<R> {
             self.buffer.clear();
             let event = self.inner.read_event_into(&mut self.buffer);
             if self.inner.get_ref().limit() == 0 {
-                return Err(SamlError::TooLarge("4 MiB per entity"));
+                return Err(SamlError::TooLarge(self.limits.token_label));
             }
             return Ok(Some(match event.map_err(malformed)? {
-                Event::Start(_) if self.scopes.len() == MAX_DEPTH => {
-                    return Err(SamlError::TooLarge("64 levels of elements"));
+                Event::Start(_) if self.scopes.len() == self.limits.depth => {
+                    return Err(SamlError::TooLarge(self.limits.depth_label));
                 }
                 Event::Start(start) => {
-                    let element = parse_start_tag(&start, self.scopes.last().unwrap_or(&self.outer).clone())?;
+                    let element =
+                        parse_start_tag(&start, self.scopes.last().unwrap_or(&self.outer).clone(), self.limits)?;
                     self.scopes.push(element.scope.clone());
                     XmlToken::Start(element)
                 }
@@ -201,22 +241,38 @@ impl<R: BufRead> XmlReader<R> {
         self.next_top_level_element()?.map_or(Ok(()), |_| Err(malformed("the document has more than one root element")))
     }
 
-    fn require_token(&mut self) -> Result<XmlToken, SamlError> {
+    /// Reads the next token inside an element.
+    pub(crate) fn next_token(&mut self) -> Result<XmlToken, SamlError> {
+        self.inner.get_mut().set_limit(self.limits.token_bytes);
         self.read_token()?.ok_or_else(|| malformed("the document is truncated"))
     }
 
-    /// Reads the next token inside an element, and resets the size limit so that earlier input no longer counts against
-    /// it.
-    pub(crate) fn next_token(&mut self) -> Result<XmlToken, SamlError> {
-        self.inner.get_mut().set_limit(MAX_TOKEN_BYTES);
-        self.require_token()
+    /// Reads the rest of the element whose start tag was read last.
+    pub(crate) fn read_element(&mut self, start: Element) -> Result<Element, SamlError> {
+        self.try_read_element(start)?
     }
 
-    /// Reads the rest of the element whose start tag was read last.
-    pub(crate) fn read_element(&mut self, mut current: Element) -> Result<Element, SamlError> {
+    /// Like [`Self::read_element`], but an element that is too large is skipped and reported as the inner error, so
+    /// that the rest of the document can be read.
+    pub(crate) fn read_or_skip_element(&mut self, start: Element) -> Result<Result<Element, SamlError>, SamlError> {
+        let depth = self.scopes.len();
+        let element = self.try_read_element(start)?;
+        while self.scopes.len() >= depth {
+            self.next_token()?;
+        }
+        Ok(element)
+    }
+
+    /// The inner error is that the element is too large, in which case the reader may still be inside it.
+    fn try_read_element(&mut self, mut current: Element) -> Result<Result<Element, SamlError>, SamlError> {
+        let start = self.inner.buffer_position();
         let mut parents = Vec::new();
         for _ in 0..MAX_NODES {
-            match self.require_token()? {
+            let token = self.next_token()?;
+            if self.inner.buffer_position() - start > MAX_ELEMENT_BYTES {
+                return Ok(Err(SamlError::TooLarge("4 MiB per entity")));
+            }
+            match token {
                 XmlToken::Start(child) => parents.push(std::mem::replace(&mut current, child)),
                 XmlToken::Text(text) => match current.nodes.last_mut() {
                     Some(Node::Text(before)) => before.push_str(&text),
@@ -228,17 +284,17 @@ impl<R: BufRead> XmlReader<R> {
                         let child = std::mem::replace(&mut current, parent);
                         current.nodes.push(Node::Element(child));
                     }
-                    None => return Ok(current),
+                    None => return Ok(Ok(current)),
                 },
             }
         }
-        Err(SamlError::TooLarge("20,000 tags and texts in a message or an entity"))
+        Ok(Err(SamlError::TooLarge("20,000 tags and texts in a message or an entity")))
     }
 }
 
 /// Parses a whole document. See [`XmlReader::new`] for `outer`.
 pub(crate) fn parse(bytes: &[u8], outer: NamespaceScope) -> Result<Element, SamlError> {
-    let mut reader = XmlReader::new(bytes, outer);
+    let mut reader = XmlReader::new(bytes, outer, StreamLimits::MESSAGE);
     let root = reader.read_root()?;
     let root = reader.read_element(root)?;
     reader.finish().map(|()| root)

@@ -38,6 +38,9 @@ const DIRECTORY_PROFILE: &str =
 /// A SAML identity provider may reassign a principal name to another user, so that attribute comes last.
 const SAML_ID_ATTRIBUTES: &str =
     "subject-id pairwise-id eduPersonUniqueId eduPersonTargetedID persistentNameID eduPersonPrincipalName";
+/// Entra ID and Okta identify a user only by a name ID, often in the format `emailAddress` or `unspecified`.
+const SINGLE_IDP_ID_ATTRIBUTES: &str =
+    "subject-id pairwise-id eduPersonUniqueId eduPersonTargetedID persistentNameID eduPersonPrincipalName nameID";
 const SAML_PROFILE: &str = "given_name=givenName\nfamily_name=sn\ndisplay_name=displayName\nemail=mail";
 const REFEDS_MFA: &str = "https://refeds.org/profile/mfa";
 
@@ -216,6 +219,7 @@ pub const PRESETS: &[SourcePreset] = &[
             (ID_FROM, SAML_ID_ATTRIBUTES),
             (USER_NAME_FROM, "eduPersonPrincipalName subject-id eduPersonUniqueId"),
             (PROFILE, SAML_PROFILE),
+            (TRUST_ADDRESSES, "true"),
             (SECOND_FACTOR, REFEDS_MFA),
             (ASSURANCE_FROM, "eduPersonAssurance"),
         ],
@@ -226,7 +230,7 @@ pub const PRESETS: &[SourcePreset] = &[
         Saml,
         &[METADATA_URLS, METADATA, METADATA_CERTIFICATES],
         &[
-            (ID_FROM, SAML_ID_ATTRIBUTES),
+            (ID_FROM, SINGLE_IDP_ID_ATTRIBUTES),
             (USER_NAME_FROM, "uid eduPersonPrincipalName mail"),
             (PROFILE, SAML_PROFILE),
             (SECOND_FACTOR, REFEDS_MFA),

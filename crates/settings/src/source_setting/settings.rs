@@ -125,6 +125,8 @@ settings! {
     MDQ_URL "mdq_url" SAML Url, "";
     /// The certificates that sign the metadata, in PEM. A federation's metadata must be signed.
     METADATA_CERTIFICATES "metadata_certificates" SAML Pem, "";
+    /// Whether a federation's metadata needs a validUntil, no earlier than that of the metadata that it replaces.
+    CHECK_METADATA_DATES "check_metadata_dates" SAML Switch, "true";
     /// Whether the source is a federation in which users choose their identity provider. It cannot be changed later.
     FEDERATION "federation" SAML Switch, "false";
     /// The entity IDs of the allowed identity providers; if empty, all are allowed.
@@ -135,6 +137,10 @@ settings! {
     ENTITY_ID "entity_id" SAML Text, "";
     /// Woad's RSA key and certificate in PEM; generated if not set. A second pair is also published, but only decrypts.
     SAML_KEY "saml_key" SAML Secret, "";
+    /// Whether Woad's metadata offers its key for encryption. Without it, identity providers cannot encrypt assertions.
+    PUBLISH_ENCRYPTION_KEY "publish_encryption_key" SAML Switch, "true";
+    /// The entity IDs of identity providers, such as AD FS, that may use AES-CBC in a response that they do not sign.
+    UNSIGNED_CBC_IDPS "unsigned_cbc_idps" SAML Lines, "";
     /// The name ID format to request.
     NAME_ID "name_id" SAML Choice(&["any", "persistent", "transient"]), "any";
     /// The authentication context classes to request, any one of which suffices; if empty, the provider decides.
@@ -184,7 +190,7 @@ settings! {
     ATTRIBUTES "attributes" QUERYABLE Lines, "";
     /// The attribute or claim that holds a user's identity assurance; if empty, none is read.
     ASSURANCE_FROM "assurance_from" PROVIDER Text, "";
-    /// Whether email addresses from this source count as verified even without a claim that says so.
+    /// Whether email addresses from this source count as verified; in a SAML federation, those in the sender's scopes.
     TRUST_ADDRESSES "trust_addresses" QUERYABLE Switch, "false";
     /// A condition that users must meet, such as and(has(email), not(matches(affiliation, "guest"))); empty allows all.
     REQUIRE "require" QUERYABLE Text, "";

@@ -197,6 +197,14 @@ impl MetadataPolicy {
         Ok(())
     }
 
+    /// Returns the policy without the operators that remove a parameter, for parameters that need a value regardless.
+    pub(super) fn without_removals(mut self) -> Self {
+        for operators in self.0.values_mut() {
+            operators.value.take_if(|value| value.is_null());
+        }
+        self
+    }
+
     pub(super) fn apply(self, mut metadata: JsonObject) -> Result<JsonObject, String> {
         for (parameter, operators) in self.0 {
             let current =

@@ -1,5 +1,6 @@
 //! Trust chains (OpenID Federation §4, §10), their constraints (§6.2) and the resolution of an entity's metadata.
 
+use serde_json::Value;
 use url::Url;
 use woad_identity::protocols::openid_federation::TrustAnchor;
 
@@ -44,6 +45,10 @@ impl TrustChain {
     ) -> Result<Self, String> {
         if anchor.subject() != trusted.id || subordinate_statements.is_empty() {
             return Err(format!("the chain does not end at {}", trusted.id));
+        }
+        // A configuration in place of a subordinate statement would displace the superior's metadata (§3.2).
+        if let Some(own) = subordinate_statements.iter().find(|statement| statement.issuer() == statement.subject()) {
+            return Err(format!("the statement about {} was issued by that entity itself", own.subject()));
         }
         anchor.verify_signature(trusted.keys.as_ref().unwrap_or(&anchor.keys))?;
         let lower = [&leaf].into_iter().chain(&subordinate_statements);
@@ -94,11 +99,12 @@ impl TrustChain {
     }
 
     /// Resolves the leaf's metadata for one entity type: its own metadata, overridden by its immediate superior's, with
-    /// the policies of all superiors applied (§6.1.4).
+    /// the policies of all superiors applied (§6.1.4). Parameters that are then still missing get the values in
+    /// `defaults`, to which the policies apply too.
     ///
     /// # Errors
     /// When the leaf is not of this type, the policies conflict, or its metadata violates them.
-    pub fn resolve_metadata(&self, entity_type: &str) -> Result<JsonObject, String> {
+    pub fn resolve_metadata(&self, entity_type: &str, defaults: &JsonObject) -> Result<JsonObject, String> {
         let forbids_type = |statement: &EntityStatement| {
             statement
                 .claims
@@ -116,6 +122,9 @@ impl TrustChain {
         let mut metadata = leaf.cloned().ok_or_else(|| {
             format!("{} has no entity type {entity_type} under {}", self.leaf.subject(), self.anchor())
         })?;
+        // As in dynamic registration, the leaf's own empty value is an omission.
+        let is_empty = |value: &Value| value.is_null() || *value == "" || value.as_array().is_some_and(Vec::is_empty);
+        metadata.retain(|name, value| !(defaults.contains_key(name) && is_empty(value)));
         metadata.extend(
             self.subordinate_statements
                 .first()
@@ -129,8 +138,9 @@ impl TrustChain {
                 .merge(claims.metadata_policy.get(entity_type).into_iter().flatten(), &claims.metadata_policy_crit);
             merged.map_err(|reason| format!("the policy of {} cannot be used: {reason}", claims.iss))?;
         }
-        policy
-            .apply(metadata)
-            .map_err(|reason| format!("the metadata violates the policies under {}: {reason}", self.anchor()))
+        let describe = |reason| format!("the metadata violates the policies under {}: {reason}", self.anchor());
+        let mut with_defaults = defaults.clone();
+        with_defaults.extend(policy.clone().apply(metadata).map_err(describe)?);
+        policy.without_removals().apply(with_defaults).map_err(describe)
     }
 }

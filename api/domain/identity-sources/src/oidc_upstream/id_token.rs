@@ -44,6 +44,8 @@ pub struct UpstreamAuthentication {
     pub login_forced: bool,
     /// Whether the provider was asked for a second factor.
     pub mfa_requested: bool,
+    /// The time by which the provider requires the session to expire, in seconds since the Unix epoch.
+    pub session_expires_at: Option<u64>,
     /// The provider's ID token; empty if it issues none.
     pub id_token: String,
 }
@@ -226,6 +228,7 @@ pub fn verify_id_token(
         acr: claimed.first("acr").unwrap_or_default().to_owned(),
         login_forced: login_state.forces_login,
         mfa_requested: login_state.mfa_requested,
+        session_expires_at: None,
         id_token: token.to_owned(),
     };
     Ok(UpstreamIdentity {

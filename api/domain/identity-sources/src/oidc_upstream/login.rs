@@ -106,6 +106,7 @@ fn to_sign_in<'a>(
             acr: Some(authentication.acr.clone()).filter(is_valid_class).unwrap_or_default(),
             is_presumed_recent: authentication.is_presumed_recent(source),
             mfa_requested: authentication.mfa_requested,
+            session_expires_ms: authentication.session_expires_at.map(|seconds| seconds.saturating_mul(1000)),
             ..UpstreamEvidence::default()
         },
     }

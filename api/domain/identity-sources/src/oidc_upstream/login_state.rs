@@ -46,6 +46,7 @@ pub fn redirect_uri(realm: &Realm, source: &SourceConfig) -> String {
 
 /// The state that a browser keeps while the user signs in at a provider. Only that browser has it.
 #[derive(Clone, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent members of the cookie")]
 pub struct UpstreamLoginState {
     #[serde(rename = "manager")]
     source_id: String,
@@ -64,7 +65,10 @@ pub struct UpstreamLoginState {
     return_to: String,
     /// Whether the provider is asked for a second factor.
     #[serde(default)]
-    pub(crate) mfa_requested: bool,
+    pub mfa_requested: bool,
+    /// Whether a SAML IdP has already declined a request for a second factor.
+    #[serde(default)]
+    pub is_mfa_unsupported: bool,
     /// Whether the provider is asked for a new sign-in.
     #[serde(default)]
     pub forces_login: bool,
@@ -127,6 +131,7 @@ impl UpstreamLoginState {
             min_auth_time: requirements.max_age.map(|max_age| now_secs.saturating_sub(max_age.into())),
             return_to: destination,
             mfa_requested: requirements.needs_mfa,
+            is_mfa_unsupported: false,
             forces_login: requirements.max_age == Some(0),
             requirements,
         }
@@ -186,6 +191,22 @@ impl UpstreamLoginState {
     #[must_use]
     pub fn request_id(&self, idp_entity_id: &str) -> String {
         format!("_{}.{}", self.derive(&format!("request {idp_entity_id}")), self.source_id)
+    }
+
+    /// Returns whether a SAML request with this ID is the one that this browser took to the IdP.
+    #[must_use]
+    pub fn is_own_request(&self, request_id: &str, idp_entity_id: &str) -> bool {
+        request_id.as_bytes().ct_eq(self.request_id(idp_entity_id).as_bytes()).into()
+    }
+
+    /// Returns whether the SAML request lists authentication context classes only to ask for a second factor, so that
+    /// it can be repeated without them.
+    #[must_use]
+    pub fn suggests_mfa(&self, source: &SourceConfig) -> bool {
+        self.mfa_requested
+            && !self.is_mfa_unsupported
+            && !source.text(source_setting::SECOND_FACTOR).is_empty()
+            && source.text(source_setting::AUTHN_CONTEXTS).is_empty()
     }
 
     /// Extracts the identity source's ID from a SAML request ID.

@@ -14,7 +14,13 @@ const AUTH_TIME_REQUEST: &str = r#"{"id_token":{"auth_time":{"essential":true}}}
 /// requested.
 #[must_use]
 pub fn can_request_mfa(source: &SourceConfig) -> bool {
-    source.kind == SourceKind::Oidc && source.items(source_setting::SECOND_FACTOR).any(|value| value != "mfa")
+    let mut accepted = source.items(source_setting::SECOND_FACTOR);
+    let required_contexts: Vec<&str> = source.items(source_setting::AUTHN_CONTEXTS).collect();
+    match source.kind {
+        SourceKind::Oidc => accepted.any(|value| value != "mfa"),
+        SourceKind::Saml => accepted.any(|class| required_contexts.is_empty() || required_contexts.contains(&class)),
+        _ => false,
+    }
 }
 
 fn is_listed(list: &Value, value: &str) -> bool {

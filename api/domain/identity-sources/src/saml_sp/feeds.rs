@@ -1,6 +1,7 @@
 //! The feeds from which an identity source's SAML metadata is fetched.
 
 use aws_lc_rs::digest::{SHA256, digest};
+use raft_store_core::DAY_MS;
 use url::form_urlencoded::byte_serialize;
 use woad_identity::users::identity_source::{MetadataFeed, SyncState};
 use woad_saml::certificate;
@@ -9,6 +10,24 @@ use woad_settings::source_setting;
 use crate::https_url::is_https;
 use crate::setting_error::InvalidSettingError;
 use crate::source::SourceConfig;
+
+/// The shortest and the longest time before a feed's expiry at which a warning appears, in ms.
+const WARNING_PERIOD_MS: (u64, u64) = (3_600_000, 30 * DAY_MS);
+
+/// The reason why a federation's signed metadata is not accepted as current. An old document would bring back the
+/// members and keys that the federation has since removed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum MetadataDateError {
+    /// The document never expires (`SAML2Int` SDP-MD03).
+    #[error("the metadata has no validUntil; to accept it anyway, set check_metadata_dates to false")]
+    NoExpiry,
+    /// The document expires before the one that it would replace.
+    #[error(
+        "the metadata expires earlier than the version that is in use, so it may be an old copy; if the federation \
+        has shortened its validity, set check_metadata_dates to false for one load"
+    )]
+    OlderThanStored,
+}
 
 /// A metadata feed, as configured in the settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -71,4 +90,56 @@ pub(crate) fn list_valid<'a>(
 ) -> impl Iterator<Item = &'a MetadataFeed> {
     let loaded = list_urls(source).filter_map(|url| state.feeds.iter().find(|feed| feed.url == url));
     loaded.filter(move |feed| feed.idp_count != 0 && (feed.valid_until_ms == 0 || feed.valid_until_ms > now_ms))
+}
+
+/// Checks a document's `validUntil`, in seconds, against the stored state of its feed.
+///
+/// # Errors
+/// See [`MetadataDateError`].
+pub fn check_dates(
+    source: &SourceConfig,
+    stored: Option<&MetadataFeed>,
+    valid_until: Option<u64>,
+) -> Result<(), MetadataDateError> {
+    if !source.is_on(source_setting::FEDERATION) || !source.is_on(source_setting::CHECK_METADATA_DATES) {
+        return Ok(());
+    }
+    let valid_until_ms = valid_until.ok_or(MetadataDateError::NoExpiry)? * 1000;
+    if stored.is_some_and(|stored| valid_until_ms < stored.valid_until_ms) {
+        return Err(MetadataDateError::OlderThanStored);
+    }
+    Ok(())
+}
+
+/// Returns whether a feed's document is in the last quarter of its validity, or would not survive one failed load.
+pub(crate) fn is_running_out(source: &SourceConfig, feed: &MetadataFeed, now_ms: u64) -> bool {
+    let validity_ms =
+        if feed.first_loaded_ms == 0 { 0 } else { feed.valid_until_ms.saturating_sub(feed.first_loaded_ms) };
+    let period_ms = (validity_ms / 4).max(2 * source.duration_ms(source_setting::SYNC_EVERY));
+    feed.valid_until_ms != 0
+        && feed.valid_until_ms <= now_ms + period_ms.clamp(WARNING_PERIOD_MS.0, WARNING_PERIOD_MS.1)
+}
+
+#[cfg(test)]
+mod tests {
+    use raft_store_core::Revision;
+    use woad_settings::source_setting::SourceKind;
+
+    use super::*;
+    use crate::testing::{source_id, vo};
+
+    #[test]
+    fn feed_is_running_out_in_the_last_quarter_of_its_validity() {
+        let source = SourceConfig {
+            realm: vo(),
+            id: source_id("fed"),
+            kind: SourceKind::Saml,
+            revision: Revision::UNCOMMITTED,
+            values: [].into(),
+            secrets: [].into(),
+        };
+        let feed = MetadataFeed { first_loaded_ms: DAY_MS, valid_until_ms: 17 * DAY_MS, ..MetadataFeed::default() };
+        assert_eq!([12, 13].map(|day| is_running_out(&source, &feed, day * DAY_MS)), [false, true]);
+        assert!(!is_running_out(&source, &MetadataFeed::default(), DAY_MS));
+    }
 }

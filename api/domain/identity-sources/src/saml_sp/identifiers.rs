@@ -7,13 +7,14 @@ use std::collections::BTreeSet;
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use raft_store_core::{AbortError, Read, Tx};
-use serde_json::{Map, Value, json};
+use serde_json::json;
 use woad_identity::authentication::session::SamlIdpSession;
 use woad_identity::users::user::{LinkedIdentity, limits};
 use woad_identity::{Caller, RecordKey as _, UserId, text, unchecked};
 use woad_saml::{NameId, SamlIdp, VerifiedAssertion, attribute};
 use woad_settings::source_setting;
 
+use super::assertion_claims::{build_claims, is_in_scope};
 use super::feeds::hash;
 use crate::claims::Claims;
 use crate::mapping::{MappingError, SourceAttributes};
@@ -22,6 +23,8 @@ use crate::source::SourceConfig;
 
 /// The format under which a `NameID` without a format is stored.
 const UNSPECIFIED_NAME_ID_FORMAT: &str = "urn:oasis:names:tc:SAML:1.1:nameid-format:unspecified";
+/// The maximum number of characters of an IdP's scopes that an error lists.
+const MAX_LOGGED_SCOPE_CHARS: usize = 256;
 
 /// Returns the attribute name and value for an entry of `id_from`, in the form in which INDIGO IAM stores them.
 fn find_identifier<'a>(assertion: &'a VerifiedAssertion, word: &'a str) -> Option<(&'a str, &'a str)> {
@@ -32,61 +35,86 @@ fn find_identifier<'a>(assertion: &'a VerifiedAssertion, word: &'a str) -> Optio
     match word.to_ascii_lowercase().as_str() {
         "nameid" => name,
         "persistentnameid" => name.filter(|(format, _)| *format == NameId::PERSISTENT),
-        _ => Some((attribute::canonical_uri(word), assertion.attributes.get(attribute::canonical_uri(word))?.first()?)),
+        _ => {
+            let uri = attribute::canonical_uri(attribute::resolve_indigo_alias(word).unwrap_or(word));
+            Some((uri, assertion.attributes.get(uri)?.first()?))
+        }
     }
 }
 
-/// Converts an assertion's attributes to claims, each under its URI and its friendly name. Values in a scope for which
-/// the IdP is not authoritative are dropped.
-fn build_claims(source: &SourceConfig, idp: &SamlIdp, assertion: &VerifiedAssertion) -> Map<String, Value> {
-    let checks_scopes = source.is_on(source_setting::FEDERATION) || !idp.scopes.is_empty();
-    let mut claims = Map::new();
-    for (uri, values) in &assertion.attributes {
-        let known_attribute = attribute::find_known(uri);
-        let is_unscoped = !checks_scopes || known_attribute.is_none_or(|candidate| !candidate.is_scoped);
-        let values: Value = values.iter().filter(|value| is_unscoped || idp.is_in_scope(value)).cloned().collect();
-        claims.extend(known_attribute.map(|candidate| (candidate.name.to_owned(), values.clone())));
-        claims.insert(uri.clone(), values);
-    }
-    // Only the settings decide whether email addresses are considered verified.
-    claims.remove("email_verified");
-    let name = find_identifier(assertion, "nameID").map(|(_, value)| value);
-    let extra_claims = [
-        ("idpEntityId", json!(assertion.issuer)),
-        ("authnContextClassRef", json!(assertion.authn_context_class)),
-        ("nameID", json!(name)),
-    ];
-    claims.extend(extra_claims.map(|(name, value)| (name.to_owned(), value)));
-    claims
+/// Returns whether an identifier's attribute name stands for a name ID in a format that does not promise persistence.
+fn is_unstable_name_id(assertion: &VerifiedAssertion, name: &str) -> bool {
+    name != NameId::PERSISTENT && find_identifier(assertion, "nameID").is_some_and(|(format, _)| format == name)
 }
 
-/// Returns the authenticated identity and the user attributes in an IdP's assertion.
+/// A persistent identifier that an IdP sent for a user.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ReceivedIdentifier {
+    identity: LinkedIdentity,
+    value: String,
+    /// Whether the identifier can match or be linked to an account. Any identifier can show that a match is ambiguous.
+    is_accepted: bool,
+}
+
+/// Returns the assertion's identifiers that `id_from` lists, in that order. An identifier outside the IdP's scopes is
+/// accepted only if it is already linked to an account, because INDIGO IAM and release 0.3 did not check scopes. The
+/// same applies to a name ID that is not persistent, if an earlier identifier is accepted: it may be an email address
+/// that several users have, or change with every sign-in.
 ///
 /// # Errors
-/// When the assertion contains none of the identifiers listed in `id_from`.
+/// When storage fails.
+pub fn list_received(
+    read: &impl Read,
+    source: &SourceConfig,
+    idp: &SamlIdp,
+    assertion: &VerifiedAssertion,
+) -> Result<Vec<ReceivedIdentifier>, AbortError> {
+    let mut received: Vec<ReceivedIdentifier> = Vec::new();
+    for (name, value) in source.items(source_setting::ID_FROM).filter_map(|word| find_identifier(assertion, word)) {
+        let identity = LinkedIdentity {
+            kind: LinkedIdentity::SAML,
+            issuer: assertion.issuer.clone(),
+            subject: format!("{name}:{value}"),
+            ..LinkedIdentity::default()
+        };
+        if text::validate(&identity.subject, 1, limits::IDENTITY).is_err() {
+            continue;
+        }
+        let is_redundant = is_unstable_name_id(assertion, name) && received.iter().any(|earlier| earlier.is_accepted);
+        let is_accepted = (!is_redundant && is_in_scope(source, idp, name, value))
+            || unchecked::user::find_by_identity(read, &source.realm, identity.identity_key())?.is_some();
+        let identifier = ReceivedIdentifier { identity, value: value.to_owned(), is_accepted };
+        if !received.contains(&identifier) {
+            received.push(identifier);
+        }
+    }
+    Ok(received)
+}
+
+/// Returns the authenticated identity and the user attributes in an IdP's assertion, which has these
+/// [identifiers](list_received).
+///
+/// # Errors
+/// When none of the identifiers is accepted.
 pub fn map_assertion(
     source: &SourceConfig,
     idp: &SamlIdp,
     assertion: &VerifiedAssertion,
+    received: &[ReceivedIdentifier],
+    mfa_requested: bool,
 ) -> Result<(UpstreamIdentity, SourceAttributes), MappingError> {
-    let format_subject = |(name, value): (&str, &str)| format!("{name}:{value}");
-    let received = source.items(source_setting::ID_FROM).filter_map(|word| find_identifier(assertion, word));
-    let received: Vec<_> = received
-        .filter(|identifier| text::validate(&format_subject(*identifier), 1, limits::IDENTITY).is_ok())
-        .collect();
-    let to_identity = |identifier: &(&str, &str)| LinkedIdentity {
-        kind: LinkedIdentity::SAML,
-        issuer: assertion.issuer.clone(),
-        subject: format_subject(*identifier),
-        ..LinkedIdentity::default()
-    };
-    let first = received.first().ok_or_else(|| {
-        MappingError::MissingId(source.items(source_setting::ID_FROM).collect::<Vec<_>>().join(" or "))
+    let accepted = || received.iter().filter(|identifier| identifier.is_accepted);
+    let first = accepted().next().ok_or_else(|| match received.first() {
+        Some(rejected) => MappingError::IdOutOfScope {
+            domain: rejected.value.rsplit_once('@').map_or("", |(_, domain)| domain).to_owned(),
+            scopes: text::to_single_line(&idp.scopes.join(" "), MAX_LOGGED_SCOPE_CHARS),
+        },
+        None => MappingError::MissingId(source.items(source_setting::ID_FROM).collect::<Vec<_>>().join(" or ")),
     })?;
-    let id = if source.is_on(source_setting::FEDERATION) || first.1.chars().count() > limits::TEXT {
-        BASE64_URL_SAFE_NO_PAD.encode(hash(&format!("{}\n{}", assertion.issuer, format_subject(*first))))
+    let id = if source.is_on(source_setting::FEDERATION) || first.value.chars().count() > limits::TEXT {
+        BASE64_URL_SAFE_NO_PAD.encode(hash(&format!("{}\n{}", assertion.issuer, first.identity.subject)))
     } else {
-        first.1.to_owned()
+        first.value.clone()
     };
     let session = assertion.name_id.clone().map(|name| SamlIdpSession {
         source: source.id.to_string(),
@@ -103,14 +131,16 @@ pub fn map_assertion(
     let used_mfa = source.items(source_setting::SECOND_FACTOR).any(|class| class == assertion.authn_context_class);
     Ok((
         UpstreamIdentity {
-            account: to_identity(first),
-            identifiers: received.iter().map(to_identity).collect(),
+            account: first.identity.clone(),
+            identifiers: accepted().map(|identifier| identifier.identity.clone()).collect(),
             session,
             claims,
             used_mfa,
             authentication: UpstreamAuthentication {
                 time_secs: Some(assertion.authn_instant),
                 acr: assertion.authn_context_class.clone(),
+                mfa_requested,
+                session_expires_at: assertion.session_expires_at,
                 ..UpstreamAuthentication::default()
             },
             has_partial_profile: false,
@@ -130,16 +160,17 @@ pub fn select(
     read: &impl Read,
     source: &SourceConfig,
     identity: &UpstreamIdentity,
+    received: &[ReceivedIdentifier],
 ) -> Result<Result<LinkedIdentity, BTreeSet<UserId>>, AbortError> {
     let mut users = BTreeSet::new();
     let mut chosen = None;
-    for (position, identifier) in identity.identifiers.iter().enumerate() {
+    for identifier in &identity.identifiers {
         if let Some(user) = unchecked::user::find_by_identity(read, &source.realm, identifier.identity_key())? {
             users.insert(user.id());
-            chosen = chosen.or(Some((position, identifier, user)));
+            chosen = chosen.or(Some((identifier, user)));
         }
     }
-    let Some((position, identifier, user)) = chosen else {
+    let Some((identifier, user)) = chosen else {
         for identifier in &identity.identifiers {
             if unchecked::user::is_identity_of_erased_user(read, &source.realm, identifier)? {
                 return Ok(Ok(identifier.clone()));
@@ -147,14 +178,15 @@ pub fn select(
         }
         return Ok(Ok(identity.account.clone()));
     };
-    let has_other = |received: &LinkedIdentity| {
+    let has_other = |sent: &LinkedIdentity| {
         let is_same_attribute =
-            |existing: &LinkedIdentity| existing.attribute_and_value().0 == received.attribute_and_value().0;
+            |existing: &LinkedIdentity| existing.attribute_and_value().0 == sent.attribute_and_value().0;
         user.row.linked.iter().any(|existing| {
-            (existing.kind, &existing.issuer) == (received.kind, &received.issuer) && is_same_attribute(existing)
+            (existing.kind, &existing.issuer) == (sent.kind, &sent.issuer) && is_same_attribute(existing)
         })
     };
-    let is_ambiguous = users.len() > 1 || identity.identifiers.iter().take(position).any(has_other);
+    let mut more_persistent = received.iter().map(|sent| &sent.identity).take_while(|sent| *sent != identifier);
+    let is_ambiguous = users.len() > 1 || more_persistent.any(has_other);
     Ok(if is_ambiguous { Err(users) } else { Ok(identifier.clone()) })
 }
 

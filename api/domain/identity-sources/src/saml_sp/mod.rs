@@ -6,6 +6,7 @@
 //! requested it [retrieves it](response::redeem) after a redirect. From then on it is handled like any other [upstream
 //! identity](identifiers::map_assertion).
 
+mod assertion_claims;
 pub mod feeds;
 pub mod identifiers;
 pub mod idps;

@@ -2,7 +2,6 @@
 
 use raft_store_core::{AbortError, Read as _, SealedValue, Timestamp, Tx, TxDecision};
 use serde::{Deserialize, Serialize};
-use subtle::ConstantTimeEq as _;
 use woad_identity::opaque_token::TokenHash;
 use woad_identity::users::identity_source::{PostedSamlResponse, PostedSamlResponses};
 use woad_identity::{RealmId, unchecked};
@@ -87,8 +86,7 @@ impl VerifiedResponse {
     pub fn validate(&self, source: &SourceConfig, login_state: &UpstreamLoginState) -> Result<(), CallbackError> {
         let assertion = &self.assertion;
         let contexts = source.text(source_setting::AUTHN_CONTEXTS);
-        if !bool::from(assertion.in_response_to.as_bytes().ct_eq(login_state.request_id(&assertion.issuer).as_bytes()))
-        {
+        if !login_state.is_own_request(&assertion.in_response_to, &assertion.issuer) {
             Err(CallbackError::StateMismatch)
         } else if login_state.min_auth_time.is_some_and(|time| !assertion.is_authenticated_since(time)) {
             Err(CallbackError::NotReauthenticated)

@@ -99,10 +99,20 @@ impl IdpSearchIndex {
     }
 
     /// Returns at most `limit` IdPs in which every word of the query is the prefix of a word, with whole-word matches
-    /// first. If the query is an email address, only its domain is used.
+    /// first. If the query is an email address, only its domain is used, or else the closest parent domain that has
+    /// matches.
     #[must_use]
     pub fn find(&self, query: &str, limit: usize) -> Vec<&IdpSummary> {
-        let mut query_words = tokenise(query.rsplit('@').next().unwrap_or_default());
+        let Some((_, domain)) = query.rsplit_once('@') else { return self.find_words(query, limit) };
+        let domains = std::iter::successors(Some(domain), |domain| {
+            domain.split_once('.').map(|(_, parent)| parent).filter(|parent| parent.trim_end_matches('.').contains('.'))
+        });
+        let mut results = domains.take(MAX_WORDS.0).map(|domain| self.find_words(domain, limit));
+        results.find(|found| !found.is_empty()).unwrap_or_default()
+    }
+
+    fn find_words(&self, query: &str, limit: usize) -> Vec<&IdpSummary> {
+        let mut query_words = tokenise(query);
         query_words.truncate(MAX_WORDS.0);
         if query_words.is_empty() {
             return self.entries.iter().take(limit).map(|(summary, _)| summary).collect();
@@ -162,6 +172,8 @@ mod tests {
             ("universitat", "uzh.example"),
             ("lodzki", "lodz.example"),
             ("mira@uzh.example", "uzh.example"),
+            ("mira@physics.uzh.example", "uzh.example"),
+            ("mira@physics.other.example", ""),
             ("univ of", "uzh.example lodz.example"),
             (" ", "uzh.example lodz.example"),
             ("zurich lodz", ""),

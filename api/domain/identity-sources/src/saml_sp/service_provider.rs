@@ -17,6 +17,13 @@ pub const ACS_PATH: &str = "/saml/SSO";
 /// The path that receives IdPs' logout messages.
 pub const LOGOUT_PATH: &str = "/saml/SingleLogout";
 
+/// The classes that INDIGO IAM requests as alternatives to MFA.
+const SINGLE_FACTOR_CLASSES: [&str; 3] = [
+    "https://refeds.org/profile/sfa",
+    "urn:oasis:names:tc:SAML:2.0:ac:classes:PasswordProtectedTransport",
+    "urn:oasis:names:tc:SAML:2.0:ac:classes:unspecified",
+];
+
 /// Returns the URL of Woad's service provider metadata for an identity source.
 #[must_use]
 pub fn metadata_url(realm: &Realm, source: &SourceConfig) -> String {
@@ -35,7 +42,14 @@ pub fn entity_id(realm: &Realm, source: &SourceConfig) -> String {
 #[must_use]
 pub fn build_service_provider<'a>(realm: &Realm, source: &SourceConfig, keys: &'a SamlKeyPairs) -> LocalSp<'a> {
     let [consumer_url, logout_url] = [ACS_PATH, LOGOUT_PATH].map(|path| discovery::endpoint_url(&realm.issuer, path));
-    LocalSp { entity_id: entity_id(realm, source), acs_url: consumer_url, logout_url, keys }
+    LocalSp {
+        entity_id: entity_id(realm, source),
+        acs_url: consumer_url,
+        logout_url,
+        keys,
+        publishes_encryption_keys: source.is_on(source_setting::PUBLISH_ENCRYPTION_KEY),
+        unsigned_cbc_idps: source.items(source_setting::UNSIGNED_CBC_IDPS).map(str::to_owned).collect(),
+    }
 }
 
 /// Returns the SAML source that was created first. It serves INDIGO IAM's URLs, which do not specify a source.
@@ -59,6 +73,18 @@ pub fn render_metadata(sp: &LocalSp<'_>, realm: &Realm, mapping: &UserMapping, o
     sp.render_metadata(organisation, &realm.privacy_url, &requested)
 }
 
+/// Returns the authentication context classes to request, in order of preference. When a second factor is needed, an
+/// IdP that has none may still sign the user in, who then presents one here.
+fn list_requested_contexts<'a>(source: &'a SourceConfig, login_state: &UpstreamLoginState) -> Vec<&'a str> {
+    let mut classes: Vec<&str> = source.items(source_setting::AUTHN_CONTEXTS).collect();
+    if login_state.suggests_mfa(source) {
+        classes.extend(source.items(source_setting::SECOND_FACTOR).chain(SINGLE_FACTOR_CLASSES));
+    } else if login_state.mfa_requested {
+        classes.sort_by_key(|class| !source.items(source_setting::SECOND_FACTOR).any(|mfa| mfa == *class));
+    }
+    classes
+}
+
 /// Builds the URL to which the browser is redirected to sign in. `destination` is the same as for
 /// [`UpstreamLoginState::new`].
 #[must_use]
@@ -78,7 +104,7 @@ pub fn build_sign_in_url(
             "transient" => NameId::TRANSIENT,
             _ => "",
         },
-        authn_contexts: source.items(source_setting::AUTHN_CONTEXTS).collect(),
+        authn_contexts: list_requested_contexts(source, login_state),
         relay_state: if login_state.continuation("") == destination { "" } else { destination },
     };
     sp.build_sign_in_url(idp, &request, now_secs)

@@ -134,13 +134,14 @@ pub fn finish(
 ) -> Result<(), AbortError> {
     let old = sync_runs::load_state(tx, source)?;
     let mut new = SyncState { completed_runs: plan.request_number().max(old.completed_runs), ..old.clone() };
-    let merge_feed = |feed: &MetadataFeed| match old
-        .feeds
-        .iter()
-        .find(|before| before.url == feed.url && !feed.last_error.is_empty())
-    {
-        Some(before) => MetadataFeed { last_error: feed.last_error.clone(), ..before.clone() },
-        None => feed.clone(),
+    let merge_feed = |feed: &MetadataFeed| match old.feeds.iter().find(|before| before.url == feed.url) {
+        Some(before) if !feed.last_error.is_empty() => {
+            MetadataFeed { last_error: feed.last_error.clone(), ..before.clone() }
+        }
+        Some(before) if before.valid_until_ms == feed.valid_until_ms && before.first_loaded_ms != 0 => {
+            MetadataFeed { first_loaded_ms: before.first_loaded_ms, ..feed.clone() }
+        }
+        _ => feed.clone(),
     };
     if !report.dry_run {
         new.feeds = outcomes.iter().map(merge_feed).collect();

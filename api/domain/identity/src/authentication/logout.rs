@@ -128,8 +128,9 @@ fn build_redirect(
     uri: &str,
     state: Option<&str>,
 ) -> Result<Option<RedirectUrl>, AbortError> {
-    let Some(client) = client::get(read, realm, client)?.filter(|client| client.row.active) else { return Ok(None) };
-    if !client.row.post_logout_redirect_uris.iter().any(|registered| registered == uri) {
+    let Some(client) = client::get(read, realm, client)? else { return Ok(None) };
+    let is_registered = client.row.post_logout_redirect_uris.iter().any(|registered| registered == uri);
+    if !is_registered || !client.row.is_usable(read, realm)? {
         return Ok(None);
     }
     let state = state.filter(|state| state.len() <= MAX_STATE_LEN).map(|state| ("state", state));

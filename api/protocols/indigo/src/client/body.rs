@@ -252,6 +252,7 @@ impl SaveClientRequest {
             saml_name_id: None,
             saml_attributes: None,
             saml_encrypt: None,
+            saml_minimum_context: None,
             tls_client_certificate_bound_access_tokens: self.tls_client_certificate_bound_access_tokens,
             dpop_bound_access_tokens: self.dpop_bound_access_tokens,
             require_signed_request_object: self.require_signed_request_object,

@@ -3,10 +3,10 @@
 
 use std::sync::Arc;
 
-use raft_store_core::Freshness;
+use raft_store_core::{Freshness, TxDecision};
 use url::form_urlencoded::Serializer;
 use woad_connectors::client_document::{DocumentResolver, IfUnknown};
-use woad_connectors::federation::register_automatically;
+use woad_connectors::federation::{SignedProof, register_automatically, renew_trust_chain};
 use woad_http::{RawParametersCall, Services};
 use woad_identity::authentication::continuation::{self, ContinuationKind};
 use woad_identity::clients::client::FetchedKeys;
@@ -16,11 +16,12 @@ use woad_identity::protocols::oauth::authorize::{
     self, AuthorizationRequest, AuthorizePageError, AuthorizeRequestError, IncomingRequest, ParsedRequest,
     REQUEST_LIFETIME, SignedRequest,
 };
+use woad_identity::protocols::openid_federation::is_entity_id;
 
 use super::{CONTINUE, EndpointError};
 
 pub(super) enum RequestSource {
-    /// Plain parameters from the client.
+    /// Plain parameters from the client, or those of a request object that has been verified.
     Plain(Box<ParsedRequest>),
     /// A request object signed by the client, with the keys that the client publishes.
     Signed(Box<SignedRequest>, Option<FetchedKeys>),
@@ -46,14 +47,12 @@ impl RequestSource {
         }
         let page = &call.page;
         Ok(match IncomingRequest::parse(&call.parameters) {
-            Ok(IncomingRequest::Plain(parsed)) => Self::Plain(parsed),
-            Ok(IncomingRequest::Signed(signed)) => {
-                // An OpenID Federation entity becomes a client on its first request.
-                register_automatically(services, (&page.context, &page.realm), signed.object.client_id()).await;
-                resolve_document(services, call, signed.object.client_id(), IfUnknown::Reject).await?;
-                let fetched = services.fetch_request_object_keys(&page.context, &page.realm, &signed.object).await;
-                Self::Signed(signed, fetched)
+            Ok(IncomingRequest::Plain(parsed)) => {
+                let client_id = find_client_id(call).unwrap_or_default();
+                renew_trust_chain(services, (&page.context, &page.realm), client_id, None).await;
+                Self::Plain(parsed)
             }
+            Ok(IncomingRequest::Signed(signed)) => Box::pin(Self::load_signed(services, call, signed)).await?,
             Ok(IncomingRequest::Pushed(uri)) => {
                 let browser = match page.pushed_request_binding() {
                     Some(hash) => hash,
@@ -70,13 +69,37 @@ impl RequestSource {
             Err(error) => {
                 // A malformed client ID may be meant as the URL of a document, which has a more specific error.
                 if matches!(error, AuthorizeRequestError::Page(AuthorizePageError::ClientUnknown))
-                    && let Some((_, client_id)) = call.parameters.iter().find(|(name, _)| name == "client_id")
+                    && let Some(client_id) = find_client_id(call)
                 {
                     resolve_document(services, call, client_id, IfUnknown::Reject).await?;
                 }
                 Self::Invalid(error)
             }
         })
+    }
+
+    async fn load_signed(
+        services: &Services,
+        call: &RawParametersCall,
+        signed: Box<SignedRequest>,
+    ) -> Result<Self, EndpointError> {
+        let page = &call.page;
+        let client_id = signed.object.client_id();
+        // An OpenID Federation entity becomes a client on its first request.
+        let proof = SignedProof::RequestObject(&signed.object);
+        register_automatically(services, (&page.context, &page.realm), client_id, Some(proof)).await;
+        resolve_document(services, call, client_id, IfUnknown::Reject).await?;
+        let fetched = services.fetch_request_object_keys(&page.context, &page.realm, &signed.object).await;
+        if !is_entity_id(client_id) {
+            return Ok(Self::Signed(signed, fetched));
+        }
+        // The use is recorded now, because the evaluation writes nothing until it issues a code.
+        let request = page.context.store_request();
+        let transaction = services.store.transact(&request, |tx| {
+            let parsed = signed.verify_once(tx, &page.realm, fetched.as_ref())?;
+            Ok(if tx.has_written() { TxDecision::Commit(parsed) } else { TxDecision::NoWrite(parsed) })
+        });
+        Ok(transaction.await?.value.map_or_else(Self::Invalid, |parsed| Self::Plain(Box::new(parsed))))
     }
 
     /// Returns the metadata document that the request needs. Any step may be the first that this node sees.
@@ -97,11 +120,15 @@ impl RequestSource {
                     lookup.await?.value.and_then(|verified| AuthorizationRequest::from_bytes(&verified.payload));
                 pending.map(|pending| pending.client_id().to_owned())
             }
-            _ => call.parameters.iter().find(|(name, _)| name == "client_id").map(|(_, value)| value.clone()),
+            _ => find_client_id(call).map(str::to_owned),
         };
         let Some(client_id) = client_id else { return Ok(None) };
         resolve_document(services, call, &client_id, IfUnknown::Fetch).await
     }
+}
+
+fn find_client_id(call: &RawParametersCall) -> Option<&str> {
+    call.parameters.iter().find(|(name, _)| name == "client_id").map(|(_, value)| value.as_str())
 }
 
 async fn resolve_document(

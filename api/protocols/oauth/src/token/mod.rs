@@ -45,13 +45,6 @@ async fn dispatch_grant(services: &Services, call: &ClientCall) -> Result<Respon
     let name = call.form.get("grant_type").ok_or(TokenError::MissingGrantType)?;
     let grant = SupportedGrant::from_name(name).ok_or(TokenError::UnsupportedGrantType)?;
     let request = TokenRequest::from_call(call)?;
-    // An OpenID Federation entity becomes a client on its first request.
-    woad_connectors::federation::register_automatically(
-        services,
-        (&call.context, &call.realm),
-        &call.credentials.client_id,
-    )
-    .await;
     match grant {
         SupportedGrant::ClientCredentials => client_credentials::grant(services, call, &request).await,
         // Boxed, so that requests for other grants do not reserve space for these futures.
@@ -66,6 +59,7 @@ async fn dispatch_grant(services: &Services, call: &ClientCall) -> Result<Respon
 /// Handles a token request: runs its grant, records metrics and statistics, and converts failures to OAuth errors.
 pub(crate) async fn handle(services: Services, TokenCall(mut call): TokenCall) -> Result<Response, OAuthError> {
     crate::client_document::refresh(&services, &mut call, IfUnknown::Ignore).await?;
+    crate::federation::register_caller(&services, &mut call).await;
     let result = dispatch_grant(&services, &call).await;
     let grant = call.form.get("grant_type").and_then(SupportedGrant::from_name);
     let label = grant.map_or(UNKNOWN_GRANT, |grant| grant.grant_type().name());

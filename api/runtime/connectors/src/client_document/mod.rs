@@ -119,7 +119,7 @@ impl DocumentResolver<'_> {
                 self.services.metrics.record_client_document_fetch("throttled");
                 return Ok(Err(DocumentError::RateLimited));
             }
-            if register_automatically(self.services, (self.context, self.realm), id.as_str()).await {
+            if register_automatically(self.services, (self.context, self.realm), id.as_str(), None).await {
                 return Ok(Ok(None));
             }
         }

@@ -161,7 +161,7 @@ async fn trust_chains_of_unknown_and_stored_clients_use_separate_pools() {
     let url = fixture.server.url("localhost");
     let mut realm = fixture.load_realm();
     realm.row.federation_anchors = format!("{url}/anchor");
-    let register = || register_automatically(&fixture.services, (&fixture.context, &realm), &url);
+    let register = || register_automatically(&fixture.services, (&fixture.context, &realm), &url, None);
     with_busy_pool(&fixture, RequestPurpose::ClientKeys, register()).await;
     let expired = Client { active: true, trust: Some(Box::default()), ..Client::default() };
     fixture.realm.put_client(&url, &expired);

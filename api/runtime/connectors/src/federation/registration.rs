@@ -9,15 +9,17 @@ use serde_json::{Value, json};
 use woad_http::services::RandomError;
 use woad_http::{RequestContext, Services};
 use woad_identity::clients::client::registration::{
-    FederationMember, RegisteredClient, RegistrationError, is_chain_due, register_member,
+    ChainStatus, FederationMember, RegisteredClient, RegistrationError, ResolutionCause, build_member_defaults,
+    load_chain_status, register_member,
 };
-use woad_identity::clients::client::{ClientSecret, load_name};
+use woad_identity::clients::client::{Assertion, ClientSecret, KeySet, RequestObject};
 use woad_identity::protocols::openid_federation::{TrustAnchor, is_entity_id};
 use woad_identity::realms::realm::Realms;
 use woad_identity::{Caller, ClientId};
-use woad_identity_sources::federation::{EntityStatement, RELYING_PARTY_ENTITY_TYPE};
+use woad_identity_sources::federation::{EntityStatement, JsonObject, RELYING_PARTY_ENTITY_TYPE};
 use woad_outgoing::RequestPurpose;
 
+use super::attempts::ResolutionAttempts;
 use super::trust_chain_resolver::{EntityRequirements, ResolvedEntity, TrustChainResolver};
 
 /// The reason that an entity could not be registered as a client.
@@ -42,31 +44,65 @@ pub enum FederationRegistrationError {
 
 type RealmContext<'a> = (&'a RequestContext, &'a StoredRecord<Realms>);
 
-/// Resolves an entity's trust chain and stores the client. For an explicit registration, `request` holds the entity
-/// configuration that was sent and its digest.
-async fn resolve_and_register(
+/// A JWT that a client has signed for a request.
+#[derive(Clone, Copy)]
+pub enum SignedProof<'a> {
+    /// The assertion with which the client authenticates.
+    Assertion(&'a Assertion),
+    /// A request object.
+    RequestObject(&'a RequestObject),
+}
+
+impl SignedProof<'_> {
+    fn is_signed_by(self, keys: &KeySet) -> bool {
+        match self {
+            Self::Assertion(assertion) => assertion.is_signed_by(keys),
+            Self::RequestObject(object) => object.is_signed_by(keys),
+        }
+    }
+
+    /// Returns whether the keys of a client with this metadata may verify the proof.
+    fn matches(self, metadata: &JsonObject) -> bool {
+        metadata.get("jwks").map_or_else(
+            || metadata.contains_key("jwks_uri"),
+            |keys| KeySet::parse(&keys.to_string()).is_ok_and(|keys| self.is_signed_by(&keys)),
+        )
+    }
+}
+
+/// Resolves an entity's trust chain, and checks that it allows this type of registration.
+async fn resolve_member(
     services: &Services,
     (context, realm): RealmContext<'_>,
     id: &ClientId,
     purpose: RequestPurpose,
-    now_secs: u64,
-    request: Option<(EntityStatement, String)>,
-) -> Result<(ResolvedEntity, RegisteredClient, ClientSecret), FederationRegistrationError> {
+    cause: &ResolutionCause,
+) -> Result<ResolvedEntity, FederationRegistrationError> {
     let outgoing = services.outgoing.as_deref().ok_or_else(|| {
         FederationRegistrationError::InvalidTrustChain("outgoing requests are disabled on this node".to_owned())
     })?;
+    let request = context.store_request();
+    let lookup = services.store.view(&request, Freshness::Local, |view| {
+        Ok((build_member_defaults(view, realm, id, cause)?, view.now().seconds()))
+    });
+    let (defaults, now_secs) = lookup.await?.value;
+    let configuration = Some(cause.configuration())
+        .filter(|jwt| !jwt.is_empty())
+        .map(|jwt| EntityStatement::parse_configuration(jwt, now_secs))
+        .transpose()
+        .map_err(FederationRegistrationError::InvalidRequest)?;
     let anchors = TrustAnchor::parse_all(&realm.row.federation_anchors).unwrap_or_default();
-    let (configuration, request) = request.unzip();
     let requirements = EntityRequirements {
         anchors: &anchors,
         entity_type: RELYING_PARTY_ENTITY_TYPE,
         trust_marks: &realm.row.federation_required_marks,
+        defaults: &defaults,
     };
     let resolved = TrustChainResolver::new(outgoing, purpose, "", now_secs)
         .resolve(id.as_str(), configuration, requirements)
         .await
         .map_err(FederationRegistrationError::InvalidTrustChain)?;
-    let registration_type = if request.is_some() { "explicit" } else { "automatic" };
+    let registration_type = if cause.is_explicit() { "explicit" } else { "automatic" };
     if resolved
         .metadata
         .get("client_registration_types")
@@ -77,6 +113,17 @@ async fn resolve_and_register(
             "the entity's client_registration_types do not include {registration_type}"
         )));
     }
+    Ok(resolved)
+}
+
+/// Stores a resolved entity as a client. The secret is the client's only if the result says so.
+async fn store_member(
+    services: &Services,
+    (context, realm): RealmContext<'_>,
+    id: &ClientId,
+    resolved: &ResolvedEntity,
+    cause: ResolutionCause,
+) -> Result<(RegisteredClient, ClientSecret), FederationRegistrationError> {
     let metadata = serde_json::from_value(resolved.metadata.clone().into());
     let metadata = metadata.map_err(|_| {
         FederationRegistrationError::InvalidTrustChain(
@@ -88,43 +135,104 @@ async fn resolve_and_register(
         metadata,
         anchor: resolved.chain.anchor().to_owned(),
         expires_at: resolved.expires_at,
-        request_id: request,
+        cause,
     };
     let secret = ClientSecret::from_random(&services.random()?);
     let caller = Caller::anonymous(context.client_ip(), context.id.as_ref());
     let request = context.store_request();
     let written = services.store.transact(&request, |tx| register_member(tx, realm, &member, &secret, &caller));
     let registered = written.await?.value?;
-    Ok((resolved, registered, secret))
+    Ok((registered, secret))
 }
 
-async fn register_if_due(
+/// Whether an entity that is not a client yet becomes one.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum IfNoClient {
+    Register,
+    Ignore,
+}
+
+async fn resolve_if_due(
     services: &Services,
     (context, realm): RealmContext<'_>,
     id: &ClientId,
+    proof: Option<SignedProof<'_>>,
+    if_no_client: IfNoClient,
 ) -> Result<bool, FederationRegistrationError> {
     let request = context.store_request();
-    let lookup = services.store.view(&request, Freshness::Local, |view| {
-        Ok((is_chain_due(view, &realm.key, id)?, load_name(view, &realm.key, id)?.is_some(), view.now()))
-    });
-    let (is_due, is_stored, now) = lookup.await?.value;
-    if !is_due || services.device_flow.admit(context, "trust chains").is_err() {
+    let status = services.store.view(&request, Freshness::Local, |view| load_chain_status(view, realm, id));
+    let attempts = || services.extension::<ResolutionAttempts>();
+    let (cause, purpose, attempt) = match status.await?.value {
+        ChainStatus::NoClient if if_no_client == IfNoClient::Register => {
+            (ResolutionCause::Automatic, RequestPurpose::NewClients, None)
+        }
+        ChainStatus::Invalid(cause) => match attempts().start_or_wait(&realm.key, id).await {
+            None => return Ok(true),
+            attempt => (cause, RequestPurpose::ClientKeys, attempt),
+        },
+        ChainStatus::Expiring(cause) => match attempts().start_early(&realm.key, id) {
+            None => return Ok(false),
+            attempt => (cause, RequestPurpose::ClientKeys, attempt),
+        },
+        // Anyone can send a wrong signature, so this must not use the connections that due chains need.
+        ChainStatus::InlineKeys(keys) if proof.is_some_and(|proof| !proof.is_signed_by(&keys)) => {
+            (ResolutionCause::NewKey, RequestPurpose::NewClients, None)
+        }
+        _ => return Ok(false),
+    };
+    if services.device_flow.admit(context, "trust chains").is_err() {
         return Ok(false);
     }
-    let purpose = if is_stored { RequestPurpose::ClientKeys } else { RequestPurpose::NewClients };
-    resolve_and_register(services, (context, realm), id, purpose, now.seconds(), None).await.map(|_| true)
+    let resolution = async {
+        let resolved = resolve_member(services, (context, realm), id, purpose, &cause).await?;
+        if cause == ResolutionCause::NewKey && !proof.is_some_and(|proof| proof.matches(&resolved.metadata)) {
+            return Ok(false);
+        }
+        store_member(services, (context, realm), id, &resolved, cause).await.map(|_| true)
+    };
+    let result = resolution.await;
+    if let Some(attempt) = attempt {
+        attempt.finish();
+    }
+    result
 }
 
-/// Runs before a request on behalf of a client is processed. If the client ID is that of a federation entity that is
-/// not yet a client, or whose trust chain is about to expire, the entity is registered. A failure is logged, and the
-/// request continues as it would for any such client. Returns whether the entity was registered by this call.
-pub async fn register_automatically(services: &Services, realm_context: RealmContext<'_>, client_id: &str) -> bool {
+async fn resolve_if_entity(
+    services: &Services,
+    realm_context: RealmContext<'_>,
+    client_id: &str,
+    proof: Option<SignedProof<'_>>,
+    if_no_client: IfNoClient,
+) -> bool {
     let is_entity = !realm_context.1.row.federation_anchors.is_empty() && is_entity_id(client_id);
     let Some(Ok(id)) = is_entity.then(|| ClientId::parse(client_id)) else { return false };
-    Box::pin(register_if_due(services, realm_context, &id)).await.unwrap_or_else(|error| {
+    Box::pin(resolve_if_due(services, realm_context, &id, proof, if_no_client)).await.unwrap_or_else(|error| {
         tracing::info!(client_id, reason = %error, "a federation entity could not be registered");
         false
     })
+}
+
+/// Runs before a request on behalf of a client is processed. If the client ID is that of a federation entity that is
+/// not yet a client, whose trust chain is due, or that has signed `proof` with a new key, the entity is registered. A
+/// failure is logged, and the request continues as it would for any such client. Returns whether the entity may
+/// have been registered during this call.
+pub async fn register_automatically(
+    services: &Services,
+    realm_context: RealmContext<'_>,
+    client_id: &str,
+    proof: Option<SignedProof<'_>>,
+) -> bool {
+    resolve_if_entity(services, realm_context, client_id, proof, IfNoClient::Register).await
+}
+
+/// Like [`register_automatically`], for requests by which an entity cannot become a client.
+pub async fn renew_trust_chain(
+    services: &Services,
+    realm_context: RealmContext<'_>,
+    client_id: &str,
+    proof: Option<SignedProof<'_>>,
+) -> bool {
+    resolve_if_entity(services, realm_context, client_id, proof, IfNoClient::Ignore).await
 }
 
 /// Registers the entity that sent this entity configuration. Returns the claims of the registration response.
@@ -150,12 +258,13 @@ pub async fn register_explicitly(
         FederationRegistrationError::InvalidRequest("the entity ID is too long for a client ID".to_owned())
     })?;
     // Exclude the signature, because each ECDSA signature has two valid forms.
-    let name = BASE64_URL_SAFE_NO_PAD
+    let request_id = BASE64_URL_SAFE_NO_PAD
         .encode(digest(&SHA256, statement.rsplit_once('.').unwrap_or_default().0.trim().as_bytes()));
     // The request is self-signed, so anyone can send one in the name of a stored client.
     let purpose = RequestPurpose::NewClients;
-    let (resolved, registered, secret) =
-        resolve_and_register(services, (context, realm), &id, purpose, now_secs, Some((configuration, name))).await?;
+    let cause = ResolutionCause::Explicit { request_id, configuration: statement.trim().to_owned() };
+    let resolved = resolve_member(services, (context, realm), &id, purpose, &cause).await?;
+    let (registered, secret) = store_member(services, (context, realm), &id, &resolved, cause).await?;
     let client = &registered.client;
     let mut metadata = resolved.metadata;
     let expires_at = client.trust_chain_expires_ms.unwrap_or_default() / 1000;

@@ -33,6 +33,8 @@ pub(crate) struct EntityRequirements<'a> {
     pub(crate) entity_type: &'a str,
     /// The required trust mark types, separated by spaces.
     pub(crate) trust_marks: &'a str,
+    /// The values for omitted metadata parameters.
+    pub(crate) defaults: &'a JsonObject,
 }
 
 /// An entity that meets the requirements, with its trust chain and resolved metadata.
@@ -142,7 +144,11 @@ impl<'a> TrustChainResolver<'a> {
         let url =
             configuration.fetch_url(statements.last().map_or(search.configuration.subject(), EntityStatement::issuer));
         let url = url.ok_or_else(|| format!("{superior} has no federation_fetch_endpoint"))?;
-        statements.push(EntityStatement::parse(&self.fetch(&url).await?, self.now_secs)?);
+        let statement = EntityStatement::parse(&self.fetch(&url).await?, self.now_secs)?;
+        if statement.issuer() != superior {
+            return Err(format!("{superior} returned a statement that {} issued", statement.issuer()));
+        }
+        statements.push(statement);
         if statements.len() <= MAX_INTERMEDIATES {
             let is_new = |id: &&str| *id != superior && statements.iter().all(|below| below.subject() != *id);
             let capacity = MAX_PATHS.saturating_sub(search.paths_tried + search.paths.len());
@@ -196,7 +202,7 @@ impl<'a> TrustChainResolver<'a> {
         chain: TrustChain,
         requirements: EntityRequirements<'_>,
     ) -> Result<ResolvedEntity, String> {
-        let metadata = chain.resolve_metadata(requirements.entity_type)?;
+        let metadata = chain.resolve_metadata(requirements.entity_type, requirements.defaults)?;
         let mut expires_at = chain.expires_at();
         for kind in requirements.trust_marks.split_whitespace() {
             let mark_expiry = self.find_trust_mark_expiry(&chain, kind, requirements.anchors).await;

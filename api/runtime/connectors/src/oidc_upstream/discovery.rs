@@ -79,6 +79,7 @@ impl SourceConnector {
             anchors: &anchors,
             entity_type: PROVIDER_ENTITY_TYPE,
             trust_marks: source.text(source_setting::TRUST_MARKS),
+            defaults: &serde_json::Map::new(),
         };
         let resolver = TrustChainResolver::new(
             self.outgoing()?,

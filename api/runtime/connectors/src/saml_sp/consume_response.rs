@@ -28,11 +28,18 @@ pub async fn handle_response(
     let assertion = &response.assertion;
     let outcome = async {
         response.validate(source, login_state)?;
-        let read = |view: &View<'_>| Ok((idps::find(view, source, &assertion.issuer)?, view.now().0));
-        let (idp, now_ms) = source_context.view(Freshness::Local, read).await?;
+        let read = |view: &View<'_>| {
+            let Some(idp) = idps::find(view, source, &assertion.issuer)? else { return Ok(None) };
+            Ok(Some((identifiers::list_received(view, source, &idp, assertion)?, idp, view.now().0)))
+        };
+        let (received, idp, now_ms) =
+            source_context.view(Freshness::Linearizable, read).await?.ok_or(CallbackError::IssuerMismatch)?;
         let (mut identity, attributes) =
-            identifiers::map_assertion(source, &idp.ok_or(CallbackError::IssuerMismatch)?, assertion)?;
-        match source_context.view(Freshness::Linearizable, |view| identifiers::select(view, source, &identity)).await? {
+            identifiers::map_assertion(source, &idp, assertion, &received, login_state.mfa_requested)?;
+        match source_context
+            .view(Freshness::Linearizable, |view| identifiers::select(view, source, &identity, &received))
+            .await?
+        {
             Ok(account) => identity.account = account,
             Err(users) => {
                 source_context

@@ -62,12 +62,15 @@ async fn test_feed(connector: &SourceConnector, feed: &FeedSetting, now_secs: u6
         Ok(prefix)
     };
     let ((), prefix) = tokio::try_join!(connector.stream_metadata(&feed.url, sender), reading)?;
-    if prefix.len() >= TEST_PREFIX_BYTES {
-        return Ok(metadata::verify_head(&prefix[..], &feed.certificates, now_secs)?);
-    }
-    metadata::verify(&prefix[..], &feed.certificates, now_secs)?;
+    let is_complete = prefix.len() < TEST_PREFIX_BYTES;
+    let valid_until = if is_complete {
+        metadata::verify(&prefix[..], &feed.certificates, now_secs)?
+    } else {
+        metadata::verify_head(&prefix[..], &feed.certificates, now_secs)?
+    };
     let source = connector.source();
-    if source.is_on(source_setting::FEDERATION) || !source.text(source_setting::IDPS).is_empty() {
+    feeds::check_dates(source, None, valid_until).map_err(|error| ConnectorError::BadResponse(error.to_string()))?;
+    if !is_complete || source.is_on(source_setting::FEDERATION) || !source.text(source_setting::IDPS).is_empty() {
         return Ok(());
     }
     metadata::parse_single_idp(&prefix, now_secs).map(drop).map_err(ConnectorError::BadResponse)

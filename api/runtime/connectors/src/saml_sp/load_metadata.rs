@@ -145,6 +145,10 @@ impl MetadataLoader<'_> {
         let verified =
             spawn_blocking(move || verify_document(&file, &source, &setting, now_secs).map(|end| (file, end)));
         let (file, valid_until) = verified.await.map_err(io::Error::other)??;
+        let source = self.connector.source();
+        let state = self.context.view(Freshness::Local, |view| sync_runs::load_state(view, source)).await?;
+        feeds::check_dates(source, state.feeds.iter().find(|stored| stored.url == feed.url), valid_until)
+            .map_err(|error| ConnectorError::BadResponse(error.to_string()))?;
         let (sender, parsed) = mpsc::channel(BATCH_LIMITS.0);
         let reading = spawn_blocking(move || {
             Ok::<_, ConnectorError>(metadata::read_idps(rewound_reader(&file)?, now_secs, |idp| {
@@ -162,6 +166,7 @@ impl MetadataLoader<'_> {
             idp_count: imported_ids.len() as u64,
             valid_until_ms,
             last_error: String::new(),
+            first_loaded_ms: self.report.began_ms,
         })
     }
 }

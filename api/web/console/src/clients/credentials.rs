@@ -87,6 +87,8 @@ fn list_facts(lang: Lang, client: &Client) -> Result<Vec<(&'static str, String)>
         AuthMethod::ClientSecretBasic | AuthMethod::ClientSecretPost => {
             format!("{} ({})", lang.text("clients-method-basic"), method.name())
         }
+        AuthMethod::ClientSecretJwt => lang.text("clients-method-secret-jwt"),
+        AuthMethod::PrivateKeyJwt => lang.text("clients-method-key"),
         _ => format!("{} {}", method.name(), client.certificate_name),
     };
     let mut facts = vec![("clients-method", method_name), ("client-keys-grants", grants.join(", "))];

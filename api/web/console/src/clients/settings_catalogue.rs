@@ -159,6 +159,7 @@ pub(super) fn saml_settings(profile: JwtProfile, can_preapprove: bool) -> (Vec<C
         Field("saml_name_id"), Select(NAME_IDS), "clients-saml-name", "clients-saml-name-hint", always;
         Field("saml_attributes"), Lines, "clients-saml-attributes", "clients-saml-attributes-hint", always;
         Field("saml_encrypt"), Checkbox, "clients-saml-encrypt", "clients-saml-encrypt-hint", always;
+        Field("saml_minimum_context"), Checkbox, "clients-saml-minimum", "clients-saml-minimum-hint", always;
     };
     let oidc_only = [Scope("offline_access"), Field("post_logout_redirect_uris"), Field("backchannel_logout_uri")];
     let common = advanced_settings(can_preapprove).into_iter().filter(|setting| !oidc_only.contains(&setting.target));

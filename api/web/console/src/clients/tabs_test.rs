@@ -306,3 +306,15 @@ async fn language_links_after_a_form_lead_to_a_page() {
         assert_eq!(ada.get(link.get("href").unwrap().trim_end_matches("?lang=fr")).await.status, 200, "{form}");
     }
 }
+
+#[tokio::test]
+async fn authentication_method_is_named_in_plain_words() {
+    let fixture = ConsoleFixture::new();
+    create_client(&fixture, "sky", json!({}));
+    let with_key = json!({ "token_endpoint_auth_method": "private_key_jwt", "jwks_uri": "https://wiki.example/keys" });
+    create_client(&fixture, "wiki", with_key);
+    let ada = fixture.browser("ada");
+    for (id, label) in [("sky", "Client secret (client_secret_basic)"), ("wiki", "its own key (private_key_jwt)")] {
+        assert!(ada.get(&format!("/applications/{id}/credentials")).await.contains_text(label), "{id}");
+    }
+}

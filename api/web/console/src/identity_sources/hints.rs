@@ -27,6 +27,7 @@ const EXAMPLES: &[(&SourceSetting, &str)] = &[
     (source_setting::METADATA_URLS, "https://idp.example.org/metadata.xml"),
     (source_setting::MDQ_URL, "https://mdq.example.org"),
     (source_setting::IDPS, "https://idp.example.org/idp/shibboleth"),
+    (source_setting::UNSIGNED_CBC_IDPS, "http://adfs.example.org/adfs/services/trust"),
     (source_setting::CATEGORIES, "sirtfi research-and-scholarship"),
     (source_setting::AUTHN_CONTEXTS, "https://refeds.org/profile/mfa"),
     (source_setting::SECOND_FACTOR, "https://refeds.org/profile/mfa"),

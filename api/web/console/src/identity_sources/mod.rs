@@ -63,6 +63,7 @@ pub(crate) fn format_warnings(lang: Lang, source: &SourceView) -> Vec<String> {
         SourceWarning::NoKey => lang.text("source-no-key"),
         SourceWarning::Waiting { user_count: users } => lang.with("source-waiting", "count", users),
         SourceWarning::SyncFailed => lang.text("source-sync-failed"),
+        SourceWarning::MetadataEnds { expires_ms } => with_day("source-metadata-ends", expires_ms),
         SourceWarning::MetadataFailed => lang.text("source-metadata-failed"),
     };
     source.warnings.iter().map(describe).collect()

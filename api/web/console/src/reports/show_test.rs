@@ -4,8 +4,9 @@ use raft_store_core::{DAY, Timestamp};
 use woad_authorization::role::{self, RoleSettings};
 use woad_identity::events::stats::{self, UsageCounts};
 use woad_identity::users::admin_role::{self, Role, RoleHolder};
-use woad_identity::users::group::MembershipPeriod;
-use woad_identity::{Caller, UserId};
+use woad_identity::users::group::{self, MembershipPeriod, NewGroup};
+use woad_identity::users::user::Provenance;
+use woad_identity::{Caller, GroupId, UserId};
 use woad_test_realm::NOW_MS;
 
 use crate::testing::{ConsoleFixture, MIRA, PageExt as _, vo};
@@ -112,4 +113,17 @@ async fn pages_of_a_report_show_every_row_once() {
         next = link.map(|link| link.get("href").unwrap().to_owned());
     }
     assert_eq!(rows.len(), 135);
+}
+
+#[tokio::test]
+async fn access_report_gives_membership_as_the_reason_for_a_group() {
+    let fixture = ConsoleFixture::new();
+    let new = NewGroup { id: GroupId([9; 16]), name: "atlas".into(), ..NewGroup::default() };
+    fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system()));
+    fixture.run_operation(|tx| {
+        group::add_member(tx, &vo(), MIRA, new.id, None, Provenance::Administrator, &Caller::system())
+    });
+    let page = fixture.browser("ada").get("/reports/access?user=mira").await;
+    let row = page.text.lines().find(|line| line.starts_with("<tr>") && line.contains("atlas"));
+    assert!(row.is_some_and(|row| row.contains("Membership")), "{}", page.text);
 }

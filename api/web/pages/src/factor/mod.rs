@@ -20,6 +20,6 @@ pub(crate) use passkey_login::{show as show_passkey, submit as sign_in_with_pass
 pub(crate) use passkey_offer::{begin as offer_passkey, find_target as find_passkey_offer};
 pub(crate) use recovery_codes::{download_recovery_codes, renew_recovery_codes};
 pub(crate) use register_passkey_or_totp::{show as show_new, submit as add};
-pub(crate) use step_up::{begin_enrolment, page_url as step_up_url, step_up};
+pub(crate) use step_up::{begin_enrolment, fall_back_to_enrolment, page_url as step_up_url, step_up};
 pub(crate) use trusted_devices::{remove as remove_device, show as show_devices};
 pub(crate) use verify::{show, submit};

@@ -7,7 +7,6 @@ use raft_store_core::{AbortError, Freshness, Read};
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::authentication::required_action::{self, SignInPurpose, StepUpError};
-use woad_identity::authentication::session::LiveSession;
 use woad_identity::authentication::signin::SignInProgress;
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::users::access_blocker::AccessBlocker;
@@ -48,15 +47,44 @@ async fn create_continuation(page_request: &PageRequest, path: &str) -> Result<S
         .await
 }
 
-/// Returns the session's provider, if it can provide a second factor and has not been asked for one.
-fn find_mfa_provider(page_request: &PageRequest, read: &impl Read) -> Result<Option<SourceConfig>, AbortError> {
-    let session = page_request.session(read)?;
-    let Some(upstream) = session.as_ref().and_then(LiveSession::upstream).filter(|upstream| !upstream.mfa_requested)
-    else {
-        return Ok(None);
-    };
+/// Returns the session's provider, if it can provide a second factor and has not been asked for one. The second value
+/// is the entity ID of the session's SAML IdP, or empty.
+fn find_mfa_provider(
+    page_request: &PageRequest,
+    read: &impl Read,
+) -> Result<Option<(SourceConfig, String)>, AbortError> {
+    let Some(session) = page_request.session(read)? else { return Ok(None) };
+    let Some(upstream) = session.upstream().filter(|upstream| !upstream.mfa_requested) else { return Ok(None) };
+    let idp_session = session.record().idp_session.as_ref().filter(|idp| idp.source == upstream.source);
+    let entity_id = idp_session.map(|idp| idp.idp_entity_id.clone()).unwrap_or_default();
     let providers = SourceConfig::list_providers(read, &page_request.call.realm.key)?;
-    Ok(providers.into_iter().find(|source| source.id.as_str() == upstream.source && can_request_mfa(source)))
+    let source = providers.into_iter().find(|source| source.id.as_str() == upstream.source && can_request_mfa(source));
+    Ok(source.map(|source| (source, entity_id)))
+}
+
+/// Stores a pending sign-in for the session under `token`, and returns what the user still has to do.
+async fn store_sign_in(
+    page_request: &PageRequest,
+    token: &OpaqueToken,
+    continuation: &str,
+    purpose: SignInPurpose,
+) -> Result<Result<AccessBlocker, StepUpError>, PageError> {
+    let Some(session) = &page_request.call.session else { return Ok(Err(StepUpError::ReauthenticationRequired)) };
+    let realm = &page_request.call.realm.key;
+    page_request.transact(|tx| required_action::step_up(tx, realm, session, purpose, continuation, token.hash())).await
+}
+
+/// Lets the user add a second factor here, after their provider has failed to supply one. Returns `None` if the session
+/// does not allow that.
+pub(crate) async fn fall_back_to_enrolment(
+    page_request: &PageRequest,
+    continuation: &str,
+) -> Result<Option<Response>, PageError> {
+    let token = OpaqueToken::from_random(&page_request.random()?);
+    let result = store_sign_in(page_request, &token, continuation, SignInPurpose::SecondFactor).await?;
+    let Ok(missing @ AccessBlocker::FactorMissing) = result else { return Ok(None) };
+    let progress = SignInProgress::ActionRequired(missing);
+    Ok(Some(login::redirect_after_login(page_request, &token, &progress, None, str::to_owned).await))
 }
 
 /// Starts the sign-in and redirects to its first step, whose URL gets `query` appended.
@@ -71,25 +99,19 @@ pub(super) async fn start_sign_in(
         page_request.view(Freshness::Local, |view| ReturnTarget::open(view, realm, continuation)).await?;
     let return_target = return_target.ok_or_else(|| page_request.fail(PageErrorKind::Stale))?;
     let token = OpaqueToken::from_random(&page_request.random()?);
-    let result = match &page_request.call.session {
-        Some(session) => {
-            page_request
-                .transact(|tx| required_action::step_up(tx, &realm.key, session, purpose, continuation, token.hash()))
-                .await?
-        }
-        None => Err(StepUpError::ReauthenticationRequired),
-    };
+    let result = store_sign_in(page_request, &token, continuation, purpose).await?;
     let lacks_factor = matches!(result, Ok(AccessBlocker::FactorMissing) | Err(StepUpError::ReauthenticationRequired));
     if lacks_factor
         && purpose == SignInPurpose::SecondFactor
-        && let Some(source) = page_request.view(Freshness::Local, |view| find_mfa_provider(page_request, view)).await?
+        && let Some((source, idp)) =
+            page_request.view(Freshness::Local, |view| find_mfa_provider(page_request, view)).await?
     {
         // This is a page, because a form may have led here, and browsers do not let our forms redirect to other sites.
         let text = |key| page_request.lang.with(key, "provider", source.display_name());
         let message = PageMessage {
             title: page_request.lang.text("provider-mfa-title"),
             text: vec![plain(&text("provider-mfa"))],
-            next: Some((repeat_url(&source, "", continuation, &[MFA]), text("provider-sign-in"))),
+            next: Some((repeat_url(&source, &idp, continuation, &[MFA]), text("provider-sign-in"))),
         };
         return message::render(page_request, StatusCode::OK, message).await;
     }

@@ -7,6 +7,7 @@ use http::header::{REFRESH, SET_COOKIE};
 use http::{HeaderValue, StatusCode};
 use woad_http::cookie;
 use woad_identity::opaque_token::OpaqueToken;
+use woad_ui::urls;
 
 use crate::error::PageError;
 use crate::html::{escape_text, message_with_text, plain};
@@ -21,18 +22,19 @@ pub(crate) fn generate_message_id(page_request: &PageRequest) -> Result<String, 
 }
 
 /// Renders the error page for a rejected message. The reason is in English, since the sender's administrators have to
-/// act on it.
+/// act on it. The page links to the sign-in page for `continuation`.
 pub(crate) async fn render_rejection(
     page_request: &PageRequest,
     [title_key, message_key]: [&str; 2],
     reason: &str,
     is_malformed: bool,
+    continuation: &str,
 ) -> Result<Response, PageError> {
     let lang = page_request.lang;
     let message = PageMessage {
         title: lang.text(title_key),
         text: vec![plain(&lang.text(message_key)), Safe(format!("<code lang=\"en\">{}</code>", escape_text(reason)))],
-        next: Some(("/login".to_owned(), lang.text("login-title"))),
+        next: Some((urls::build("/login", &[("continue", continuation)]), lang.text("login-title"))),
     };
     message::render(page_request, if is_malformed { StatusCode::BAD_REQUEST } else { StatusCode::FORBIDDEN }, message)
         .await

@@ -223,6 +223,8 @@ clients-saml-attributes = Attribute
 clients-saml-attributes-hint = Eines je Zeile, mit seinem Claim, etwa memberOf=groups. Leer: uid, mail, displayName, givenName, sn und isMemberOf.
 clients-saml-encrypt = Assertions verschlüsseln
 clients-saml-encrypt-hint = Dann kann nur die Anwendung sie lesen, nicht der Browser, der sie überbringt.
+clients-saml-minimum = Die Anforderung eines Passworts als Minimum behandeln
+clients-saml-minimum-hint = Viele Anwendungen verlangen standardmäßig eine Anmeldung mit Passwort. Damit werden auch Benutzer zugelassen, die sich anders angemeldet haben, etwa mit einem Passkey.
 client-page-page-owner-blocked = Diese Person erhält keine Tokens. Daher fehlen der Anwendung die Scopes, die ihre Verantwortlichen gewählt haben.
 clients-owner-scope = Durch die Verantwortlichen begrenzte Scopes
 clients-owner-scope-hint = Durch Leerzeichen getrennt. Für sich selbst erhält sie diese nur, solange alle Verantwortlichen aktiv sind und sie haben dürfen.

@@ -223,6 +223,8 @@ clients-saml-attributes = Attributes
 clients-saml-attributes-hint = One attribute=claim pair per line, such as memberOf=groups. Leave it empty to send uid, mail, displayName, givenName, sn and isMemberOf.
 clients-saml-encrypt = Encrypt assertions
 clients-saml-encrypt-hint = Then only the application can read them, not the browser that carries them.
+clients-saml-minimum = Treat a request for a password as a minimum
+clients-saml-minimum-hint = Many applications ask for a password sign-in by default. This also admits users who signed in another way, such as with a passkey.
 client-page-page-owner-blocked = This owner can’t get tokens, so the client doesn’t get the scopes that its owners chose.
 clients-owner-scope = Scopes limited by its owners
 clients-owner-scope-hint = Separated by spaces. It gets these for itself only while every owner is active and may have them.

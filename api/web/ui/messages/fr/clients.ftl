@@ -230,6 +230,8 @@ clients-saml-attributes = Attributs
 clients-saml-attributes-hint = Un par ligne, avec son claim, par exemple memberOf=groups. Vide : uid, mail, displayName, givenName, sn et isMemberOf.
 clients-saml-encrypt = Chiffrer les assertions
 clients-saml-encrypt-hint = Seule l’application peut alors les lire, pas le navigateur qui les transporte.
+clients-saml-minimum = Traiter la demande d’un mot de passe comme un minimum
+clients-saml-minimum-hint = Beaucoup d’applications demandent par défaut une connexion par mot de passe. Cette option admet aussi les utilisateurs connectés autrement, par exemple avec une clé d’accès.
 client-page-page-owner-blocked = Cette personne ne peut pas obtenir de jetons. L’application ne reçoit donc pas les scopes choisis par ses responsables.
 clients-owner-scope = Scopes limités par ses responsables
 clients-owner-scope-hint = Séparés par des espaces. Elle ne les reçoit pour elle-même que si chaque responsable est actif et y a droit.

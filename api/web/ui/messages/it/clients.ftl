@@ -230,6 +230,8 @@ clients-saml-attributes = Attributi
 clients-saml-attributes-hint = Uno per riga, con il suo claim, ad esempio memberOf=groups. Vuoto: uid, mail, displayName, givenName, sn e isMemberOf.
 clients-saml-encrypt = Cifra le asserzioni
 clients-saml-encrypt-hint = Così può leggerle solo l’applicazione, non il browser che le trasporta.
+clients-saml-minimum = Considera la richiesta di una password come un minimo
+clients-saml-minimum-hint = Molte applicazioni chiedono per impostazione predefinita un accesso con password. Così sono ammessi anche gli utenti che hanno effettuato l’accesso in altro modo, ad esempio con una passkey.
 client-page-page-owner-blocked = Questa persona non può ottenere token, quindi l’applicazione non riceve gli scope scelti dai responsabili.
 clients-owner-scope = Scope limitati dai responsabili
 clients-owner-scope-hint = Separati da spazi. Li riceve per sé solo finché ogni responsabile è attivo e può averli.

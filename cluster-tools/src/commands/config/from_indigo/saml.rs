@@ -124,7 +124,7 @@ pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut Migra
         ("--jit", if provisions_users && trusts_all { "create".to_owned() } else { String::new() }),
         // INDIGO IAM trusts the email addresses of the users that it provisions, and never checks a user with the
         // identity provider again.
-        ("--trust-emails", if provisions_users && trusts_all { "true".to_owned() } else { String::new() }),
+        ("--trust-emails", (provisions_users && trusts_all).to_string()),
         ("--reauth-interval", "0".to_owned()),
     ];
     let listed = config_value("IAM_SAML_IDP_ENTITY_ID_WHITELIST");

@@ -207,7 +207,7 @@ fn saml_becomes_one_identity_source_with_indigos_entity_id_and_key() {
     let expected = " saml --untested --saml-key-file saml-key.pem --preset edugain --metadata-certificates-file metadata-signers.pem \
                     --metadata-urls https://mds.example.org/all.xml --entity-id urn:iam:vo \
                     --id-from 'eduPersonUniqueId eduPersonTargetedId eduPersonPrincipalName' --name-id transient \
-                    --categories sirtfi --reauth-interval 0";
+                    --categories sirtfi --trust-emails false --reauth-interval 0";
     assert!(woadctl_lines(&script).iter().any(|line| line.ends_with(expected)), "{script}");
     assert!(script.contains("/keys/saml.jks") && !script.contains("s3cret"), "{script}");
 }

@@ -60,12 +60,16 @@ pub(crate) fn create(
     for surplus in existing.iter().skip(MAX_SESSIONS - 1) {
         tx.delete::<Sessions>(&surplus.key)?;
     }
+    let absolute_expires_ms = earlier
+        .iter()
+        .filter_map(|evidence| evidence.upstream.as_ref()?.session_expires_ms)
+        .fold(now.plus_ms(u64::from(realm.row.session_absolute_seconds) * 1000).0, u64::min);
     let mut row = Session {
         user: user.id().0.to_vec(),
         created_ms: now.0,
         last_seen_ms: now.0,
         idle_expires_ms: now.plus_ms(u64::from(realm.row.session_idle_seconds) * 1000).0,
-        absolute_expires_ms: now.plus_ms(u64::from(realm.row.session_absolute_seconds) * 1000).0,
+        absolute_expires_ms,
         created_revision: tx.revision().0,
         ip: params.ip.map(|address| address.to_string()).unwrap_or_default(),
         user_agent: sanitise_user_agent(&params.user_agent),

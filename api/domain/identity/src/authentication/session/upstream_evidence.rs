@@ -24,6 +24,9 @@ pub struct UpstreamEvidence {
     /// The provider's ID token, sealed for the user's record; empty unless it is needed for signing out there.
     #[prost(bytes = "vec", tag = "6")]
     pub sealed_id_token: Vec<u8>,
+    /// The time by which the provider requires the session to expire, in ms since the Unix epoch.
+    #[prost(uint64, optional, tag = "7")]
+    pub session_expires_ms: Option<u64>,
 }
 
 impl UpstreamEvidence {

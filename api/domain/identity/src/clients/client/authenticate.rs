@@ -149,7 +149,7 @@ impl AuthenticatedClient {
     pub fn reload(&self, read: &impl Read) -> Result<Result<Self, ClientAuthError>, AbortError> {
         let current = super::get(read, self.realm(), self.id())?;
         Ok(match current.filter(|client| client.row.created_ms == self.stored.row.created_ms) {
-            Some(stored) => require_active(read, stored, self.method, self.secret)
+            Some(stored) => require_active(read, stored, self.method, self.secret)?
                 .map(|reloaded| reloaded.with_possession(self.possession.clone())),
             None => Err(ClientAuthError::UnknownClient),
         })
@@ -208,7 +208,7 @@ pub fn authenticate(
     Ok(match error {
         Some(error) => Err(error),
         None if !method_matches => Err(ClientAuthError::WrongMethod),
-        None => require_active(read, stored, method, used_secret),
+        None => require_active(read, stored, method, used_secret)?,
     })
 }
 
@@ -259,7 +259,7 @@ pub fn authenticate_once(
     {
         return Ok(Err(AssertionError::Replayed.into()));
     }
-    Ok(require_active(tx, stored, method, used_secret))
+    require_active(tx, stored, method, used_secret)
 }
 
 fn require_active(
@@ -267,12 +267,12 @@ fn require_active(
     stored: StoredRecord<Clients>,
     method: AuthMethod,
     secret: Option<SecretId>,
-) -> Result<AuthenticatedClient, ClientAuthError> {
-    if stored.row.is_active_at(read.now()) {
+) -> Result<Result<AuthenticatedClient, ClientAuthError>, AbortError> {
+    Ok(if stored.row.is_usable(read, stored.realm_id())? {
         Ok(AuthenticatedClient { stored, method, possession: ProofOfPossession::default(), secret })
     } else {
         Err(ClientAuthError::Suspended)
-    }
+    })
 }
 
 /// Finds the valid secret that equals the presented one.

@@ -112,11 +112,15 @@ pub(crate) fn find_origin_conflict(
 /// When storage fails.
 pub fn is_forward_auth_origin(read: &impl Read, realm: &RealmId, origin: &str) -> Result<bool, AbortError> {
     let Some(host) = parse_host(origin).filter(|host| host.len() <= MAX_ORIGIN_BYTES) else { return Ok(false) };
-    Ok(read.all::<ClientsWithOriginHost>(&host)?.iter().any(|client| {
-        client.key.0 == *realm
-            && client.row.is_active_at(read.now())
+    for client in read.all::<ClientsWithOriginHost>(&host)? {
+        if client.key.0 == *realm
             && client.row.forward_auth_origins.iter().any(|registered| registered == origin)
-    }))
+            && client.row.is_usable(read, realm)?
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// Ignores ports, because browsers send a host's cookies to all of them.

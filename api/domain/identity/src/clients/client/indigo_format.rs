@@ -153,6 +153,7 @@ struct SamlObject {
     saml_name_id: String,
     saml_attributes: Vec<String>,
     saml_encrypt: bool,
+    saml_minimum_context: bool,
     saml_logout_uri: String,
     /// The SHA-256 fingerprint of each of the client's certificates.
     saml_certificates: Vec<String>,
@@ -169,6 +170,7 @@ fn to_saml_object(saml: &SamlSettings) -> SamlObject {
         saml_name_id: saml.name_id.clone(),
         saml_attributes: saml.attributes.clone(),
         saml_encrypt: saml.encrypt,
+        saml_minimum_context: saml.minimum_context,
         saml_logout_uri: saml_sp.logout_url.clone(),
         saml_certificates,
     }

@@ -1,5 +1,6 @@
 //! The public keys of a client: a JSON Web Key Set (RFC 7517), as it is registered or fetched from its `jwks_uri`.
 
+use aws_lc_rs::digest::{SHA256, digest};
 use serde_json::{Map, Value, json};
 use x509_parser::pem::Pem;
 
@@ -83,6 +84,14 @@ impl KeySet {
             by_id && entry.alg.is_none_or(|key_alg| key_alg == alg) && entry.key.supports_alg(alg)
         };
         self.0.iter().filter(is_candidate).map(|entry| &entry.key).take(MAX_CANDIDATES)
+    }
+
+    /// Returns the SHA-256 of each key, which does not depend on its `kid` or on how it was written.
+    pub(super) fn fingerprints(&self) -> Vec<Vec<u8>> {
+        self.0
+            .iter()
+            .map(|entry| digest(&SHA256, entry.key.to_jwk().to_string().as_bytes()).as_ref().to_vec())
+            .collect()
     }
 
     pub(super) fn contains(&self, key: &PublicKey) -> bool {

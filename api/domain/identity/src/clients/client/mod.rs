@@ -12,6 +12,7 @@ mod document_status;
 mod enable_disable;
 mod error;
 mod fapi;
+mod federation_trust;
 mod field_enums;
 mod field_validators;
 mod forward_auth;
@@ -73,6 +74,7 @@ pub(crate) use delete::delete_unchecked;
 pub use document_status::DocumentStatus;
 pub use enable_disable::set_active;
 pub use error::{ClientNotFoundError, ClientOperationError};
+pub use federation_trust::{ChainVerification, FederationTrust};
 pub use field_enums::{
     AssertionAlg, AuthMethod, CertificateName, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType, SupportedGrant,
 };
@@ -86,7 +88,7 @@ pub use key_set::{FetchedKeys, KeySet, KeySetError, MAX_KEYS};
 pub use logo::{ClientLogos, SetLogoError, load_logo, load_logo_hash, set_logo};
 pub use patch::{ClientPatch, InvalidClientError};
 pub(crate) use patch::{ID_TOKEN_ALGS_SINCE, SIGNED_USERINFO_SINCE};
-pub use record::{Client, ClientNotBefore, Clients, FederationTrust};
+pub use record::{Client, ClientNotBefore, Clients};
 pub use request_object::{RequestObject, RequestObjectError};
 pub use reset_credentials::reset_credentials;
 pub use revoke_tokens::{revoke_access_tokens, revoke_tokens};

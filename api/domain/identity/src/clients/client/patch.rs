@@ -123,6 +123,8 @@ macro_rules! declare {
             pub saml_attributes: Option<Vec<String>>,
             #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
             pub saml_encrypt: Option<bool>,
+            #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+            pub saml_minimum_context: Option<bool>,
             /// The text of a client ID metadata document, which supplies omitted fields and is not stored itself.
             #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
             pub metadata_document: Option<String>,

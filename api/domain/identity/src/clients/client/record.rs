@@ -1,9 +1,10 @@
 //! The stored record of a client.
 
-use raft_store_core::{AbortError, Marker, MarkerId, Table, TableId, Timestamp};
+use raft_store_core::{AbortError, Marker, MarkerId, Read, Table, TableId};
 
 use super::access_index::{ClientsByAccessGroup, ClientsWithAccessGroup};
 use super::document_status::{DocumentClients, DocumentClientsByRealm, DocumentStatus};
+use super::federation_trust::FederationTrust;
 use super::field_enums::{AssertionAlg, AuthMethod, CertificateName, CodeChallengeMethod, GrantType, IdTokenAlg};
 use super::forward_auth::{ClientsByOriginHost, ClientsWithOriginHost};
 use super::home_page::ClientsWithHomePage;
@@ -12,7 +13,7 @@ use super::rotation_index::ClientsByOldSecretExpiry;
 use super::saml::SamlSettings;
 use super::workload_binding::{ClientsByWorkloadIssuer, ClientsWithWorkloadIssuer};
 use crate::ids::{ClientId, RealmId};
-use crate::realms::realm::Realm;
+use crate::realms::realm::{Realm, Realms};
 use crate::tables;
 use crate::tokens::keys::SigningAlg;
 use crate::tokens::scope::ScopeList;
@@ -45,23 +46,6 @@ impl std::fmt::Debug for SecretHash {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("SecretHash")
     }
-}
-
-/// The stored summary of a client's trust chain (OpenID Federation).
-#[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct FederationTrust {
-    /// The entity ID of the trust anchor.
-    #[prost(string, tag = "1")]
-    pub anchor: String,
-    /// The expiry of the chain, in milliseconds of cluster time.
-    #[prost(uint64, tag = "2")]
-    pub expires_at_ms: u64,
-    /// The time at which the chain was resolved, in milliseconds of cluster time.
-    #[prost(uint64, tag = "3")]
-    pub resolved_ms: u64,
-    /// Whether the client used explicit registration. It must then also renew the registration itself.
-    #[prost(bool, tag = "4")]
-    pub explicit: bool,
 }
 
 // `woad_settings::client_fields!` below calls this with every entry of its list.
@@ -256,10 +240,19 @@ impl Client {
         Ok(self.configured_algs()?.any(IdTokenAlg::needs_secret) || self.auth_method()? == AuthMethod::ClientSecretJwt)
     }
 
-    /// Whether the client is usable at this time: it is not suspended, and its trust chain has not expired.
-    #[must_use]
-    pub fn is_active_at(&self, now: Timestamp) -> bool {
-        self.active && self.trust.as_ref().is_none_or(|trust| now.0 < trust.expires_at_ms)
+    /// Whether this client of `realm` is usable: it is not suspended and, if it is a member of a federation, its trust
+    /// chain is valid.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn is_usable(&self, read: &impl Read, realm: &RealmId) -> Result<bool, AbortError> {
+        let Some(trust) = self.trust.as_ref().filter(|_| self.active) else { return Ok(self.active) };
+        Ok(read.get::<Realms>(realm)?.is_some_and(|realm| trust.is_valid(&realm.row, read.now())))
+    }
+
+    /// Whether the client was registered automatically as a member of a federation.
+    pub(crate) fn is_registered_automatically(&self) -> bool {
+        self.trust.as_ref().is_some_and(|trust| !trust.explicit)
     }
 
     /// Whether the client may use a grant type.

@@ -1,6 +1,6 @@
 //! Request objects: authorization requests signed by their client (RFC 9101).
 
-use raft_store_core::Timestamp;
+use raft_store_core::{AbortError, Timestamp, Tx};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::{Map, Value};
@@ -11,6 +11,8 @@ use super::field_enums::AuthMethod;
 use super::jws::{Jws, JwsError, NumericDate, given};
 use super::key_set::{FetchedKeys, KeySet};
 use super::record::Client;
+use super::used_assertion;
+use crate::ids::RealmId;
 use crate::tokens::token::OneOrMany;
 
 /// Maximum size of a request object.
@@ -45,6 +47,12 @@ pub enum RequestObjectError {
     /// The request object has expired, is not valid yet, or expires too late.
     #[error("request has expired, is not valid yet, or expires more than an hour ahead")]
     InvalidTime,
+    /// The request object breaks the rules for automatic registration (OpenID Federation §12.1.1.1).
+    #[error("request: for automatic registration, it needs jti and exactly one aud, and must not have sub")]
+    InvalidFederationClaims,
+    /// The request object of an automatically registered client was used before.
+    #[error("request was already used")]
+    Replayed,
     /// None of the client's keys signed the request object.
     #[error("request is not signed with a key of the client")]
     InvalidSignature,
@@ -104,6 +112,16 @@ impl RequestObject {
         self.jws.is_signed_by(keys)
     }
 
+    fn jti(&self) -> &str {
+        self.claims.parameters.get("jti").and_then(Value::as_str).unwrap_or_default()
+    }
+
+    /// Records the use of a verified request object. Returns `false` if it was used before.
+    pub(crate) fn mark_used(&self, tx: &mut Tx<'_>, realm: &RealmId) -> Result<bool, AbortError> {
+        let expires_at = Timestamp((self.claims.exp.0 + LEEWAY_SECONDS) * 1000);
+        used_assertion::mark_used(tx, realm, &format!("request {}", self.client_id()), self.jti(), expires_at)
+    }
+
     /// Verifies the audience, the validity period and the client's signature, and returns the request's parameters as
     /// form fields.
     pub(crate) fn verify(
@@ -116,6 +134,11 @@ impl RequestObject {
         let RequestClaims { aud, exp, nbf, parameters, .. } = &self.claims;
         if !aud.values().iter().any(|audience| audience.trim_end_matches('/') == issuer.trim_end_matches('/')) {
             return Err(RequestObjectError::WrongAudience);
+        }
+        if client.is_registered_automatically()
+            && (self.jti().is_empty() || aud.values().len() != 1 || parameters.contains_key("sub"))
+        {
+            return Err(RequestObjectError::InvalidFederationClaims);
         }
         let earliest = now.seconds().saturating_sub(LEEWAY_SECONDS);
         let latest = now.seconds() + LEEWAY_SECONDS;

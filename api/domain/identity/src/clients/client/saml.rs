@@ -35,6 +35,9 @@ pub struct SamlSettings {
     /// Whether assertions for this client are encrypted.
     #[prost(bool, tag = "4")]
     pub encrypt: bool,
+    /// Whether a request for exactly a password class is also satisfied by any other way of signing in.
+    #[prost(bool, tag = "5")]
+    pub minimum_context: bool,
 }
 
 /// The client that an entity ID belongs to.
@@ -150,8 +153,10 @@ impl ClientPatch {
             row.saml.get_or_insert_default().service_provider = saml_sp;
         }
         let Some(saml) = &mut row.saml else {
-            let has_saml_fields =
-                self.saml_name_id.is_some() || self.saml_attributes.is_some() || self.saml_encrypt.is_some();
+            let has_saml_fields = self.saml_name_id.is_some()
+                || self.saml_attributes.is_some()
+                || self.saml_encrypt.is_some()
+                || self.saml_minimum_context.is_some();
             return if has_saml_fields { Err(invalid("is required by the other SAML settings")) } else { Ok(()) };
         };
         saml.name_id = self.saml_name_id.as_ref().unwrap_or(&saml.name_id).trim().to_ascii_lowercase();
@@ -159,6 +164,7 @@ impl ClientPatch {
             saml.attributes = lines.iter().filter(|line| !line.is_empty()).cloned().collect();
         }
         saml.encrypt = self.saml_encrypt.unwrap_or(saml.encrypt);
+        saml.minimum_context = self.saml_minimum_context.unwrap_or(saml.minimum_context);
         // The client's requests are handled like those of a client with a secret. It has none, so it cannot get a
         // token.
         row.grant_types = vec![GrantType::AuthorizationCode.stored()];

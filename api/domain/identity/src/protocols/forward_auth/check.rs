@@ -48,8 +48,10 @@ pub fn check(
         return Ok(decision);
     }
     // A problem with the client takes precedence, because signing in would not resolve it.
-    let client = client::get(read, &realm.key, &target.client)?.ok_or(ForwardAuthDenial::UnknownOrigin);
-    Ok(client.and_then(|client| check_client(read, &client, target)).and(decision))
+    Ok(match client::get(read, &realm.key, &target.client)? {
+        Some(client) => check_client(read, &client, target)?.and(decision),
+        None => Err(ForwardAuthDenial::UnknownOrigin),
+    })
 }
 
 /// Finds the user to whom a cookie was issued, whether or not it is still valid.
@@ -86,11 +88,11 @@ fn check_client(
     read: &impl Read,
     client: &StoredRecord<Clients>,
     target: &ProtectedOrigin,
-) -> Result<(), ForwardAuthDenial> {
+) -> Result<Result<(), ForwardAuthDenial>, AbortError> {
     if !client.row.forward_auth_origins.contains(&target.origin) {
-        return Err(ForwardAuthDenial::UnknownOrigin);
+        return Ok(Err(ForwardAuthDenial::UnknownOrigin));
     }
-    if client.row.is_active_at(read.now()) { Ok(()) } else { Err(ForwardAuthDenial::ClientSuspended) }
+    Ok(if client.row.is_usable(read, &client.key.0)? { Ok(()) } else { Err(ForwardAuthDenial::ClientSuspended) })
 }
 
 /// Runs the admission pipeline for a cookie that belongs to `target`.
@@ -106,7 +108,7 @@ pub(super) fn admit(
             Ok(active) => active,
             Err(reason) => return Ok(Err(reason.into())),
         };
-    if let Err(denial) = check_client(read, &client, target) {
+    if let Err(denial) = check_client(read, &client, target)? {
         return Ok(Err(denial));
     }
     // Whatever revokes the client's access tokens also revokes its cookies.

@@ -78,7 +78,7 @@ fn build_assertion_content(
     if pending.request.force_authn && !session.is_authenticated_since(pending.received_ms) {
         return Ok(Err(if pending.request.passive { FailureStatus::NoPassive } else { FailureStatus::RequestDenied }));
     }
-    let Some(context) = pending.select_authn_context(session.amr()) else {
+    let Some(context) = pending.select_authn_context(&saml, session.amr(), session.upstream_acr()) else {
         return Ok(Err(FailureStatus::NoAuthnContext));
     };
     let session_index = build_session_index(tx, &session.user().key, &pending.client, &grant.sid)?;

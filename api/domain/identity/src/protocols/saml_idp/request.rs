@@ -1,5 +1,7 @@
 //! Converts an application's SAML request to an authorization request.
 
+use std::fmt::Display;
+
 use raft_store_core::{AbortError, Read, StoredRecord};
 use serde::{Deserialize, Serialize};
 use url::form_urlencoded::Serializer;
@@ -10,7 +12,8 @@ use super::provider::endpoint_url_for;
 use crate::RecordKey as _;
 use crate::authentication::continuation::{self, ContinuationKind};
 use crate::authentication::session::{Acr, Amr};
-use crate::clients::client::{self, Clients};
+use crate::clients::client::saml::NAME_ID_FORMATS;
+use crate::clients::client::{self, Clients, SamlSettings};
 use crate::ids::{ClientId, RealmId};
 use crate::protocols::oauth::authorize::REQUEST_LIFETIME;
 use crate::realms::realm::Realms;
@@ -20,6 +23,15 @@ pub(super) const MAX_RELAY_STATE_BYTES: usize = 1024;
 const CLASS_PREFIX: &str = "urn:oasis:names:tc:SAML:2.0:ac:classes:";
 /// The authentication context class that applications built for Microsoft's identity providers use for MFA.
 const MICROSOFT_MFA_CLASS: &str = "http://schemas.microsoft.com/claims/multipleauthn";
+
+/// The classes that any identity provider may assert to applications.
+const UPSTREAM_SINGLE_FACTOR_CLASSES: [&str; 5] = [
+    "urn:oasis:names:tc:SAML:2.0:ac:classes:Password",
+    Acr::Password.name(),
+    "urn:oasis:names:tc:SAML:2.0:ac:classes:Kerberos",
+    "urn:federation:authentication:windows",
+    "https://refeds.org/profile/sfa",
+];
 
 /// The reason an application's message is rejected. No SAML response is sent.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -33,6 +45,14 @@ pub enum SamlRequestError {
     /// The response would go to a URL that the application has not registered.
     #[error("the request's AssertionConsumerServiceURL is not in the application's metadata")]
     UnknownConsumerUrl,
+}
+
+impl SamlRequestError {
+    /// Returns the error to write to the log. See [`SamlError::log_detail`].
+    #[must_use]
+    pub fn log_detail(&self) -> &dyn Display {
+        if let Self::Message(error) = self { error.log_detail() } else { self }
+    }
 }
 
 /// A verified request that is pending while the user signs in.
@@ -53,6 +73,14 @@ fn is_mfa_class(class: &str) -> bool {
     class == Acr::MultiFactor.name() || class == MICROSOFT_MFA_CLASS
 }
 
+fn is_password_class(class: &str) -> bool {
+    matches!(class.strip_prefix(CLASS_PREFIX), Some("Password" | "PasswordProtectedTransport"))
+}
+
+fn is_certificate_class(class: &str) -> bool {
+    matches!(class.strip_prefix(CLASS_PREFIX), Some("X509" | "TLSClient"))
+}
+
 impl PendingSamlRequest {
     /// Decodes the request in the `state` of an authorization response. Returns `None` if it is forged or too old.
     ///
@@ -68,22 +96,34 @@ impl PendingSamlRequest {
             .map(|pending| Self { received_ms: verified.issued_ms, ..pending }))
     }
 
-    /// Returns the authentication context class under which a login with these methods satisfies the request, or `None`
-    /// if the login does not satisfy it.
-    pub(super) fn select_authn_context(&self, methods: &[Amr]) -> Option<String> {
+    /// Returns the authentication context class under which a login satisfies the request, or `None` if it does not.
+    /// `upstream` is the class that the user's identity provider asserted, and may be empty.
+    pub(super) fn select_authn_context(
+        &self,
+        settings: &SamlSettings,
+        methods: &[Amr],
+        upstream: &str,
+    ) -> Option<String> {
         let requested = &self.request.authn_contexts;
-        let actual = Acr::from_methods(methods);
-        let is_satisfied = |class: &&String| match class.strip_prefix(CLASS_PREFIX) {
-            Some("unspecified") => true,
-            Some("Password" | "PasswordProtectedTransport") => methods.contains(&Amr::Password),
-            Some("X509" | "TLSClient") => methods.contains(&Amr::Certificate),
-            _ => is_mfa_class(class) && actual == Some(Acr::MultiFactor),
+        // A class that suggests more than one factor is passed on only if the identity source accepts it as such. A
+        // passkey can be the origin of `MultiFactor` too.
+        let is_upstream_mfa = methods.contains(&Amr::MultiFactor) && !methods.contains(&Amr::Passkey);
+        let is_passed_on = is_upstream_mfa || UPSTREAM_SINGLE_FACTOR_CLASSES.contains(&upstream);
+        let upstream = if is_passed_on { upstream } else { "" };
+        let is_satisfied = |class: &&String| match class.as_str() {
+            class if class.strip_prefix(CLASS_PREFIX) == Some("unspecified") => true,
+            class if is_mfa_class(class) => Amr::is_multi_factor(methods),
+            class if is_certificate_class(class) => methods.contains(&Amr::Certificate),
+            class if is_password_class(class) && methods.contains(&Amr::Password) => true,
+            class if is_password_class(class) && upstream == Acr::Password.name() => true,
+            class => !upstream.is_empty() && class == upstream,
         };
-        let has_password = requested
-            .iter()
-            .any(|class| class.strip_prefix(CLASS_PREFIX).is_some_and(|value| value.starts_with("Password")));
-        let accepts_actual = requested.is_empty() || (!self.request.exact_context && has_password);
-        let actual = actual.map_or_else(|| format!("{CLASS_PREFIX}unspecified"), |acr| acr.name().to_owned());
+        // An identity provider that asserts MFA does not say whether one of the factors was a password.
+        let is_minimum = !self.request.exact_context || settings.minimum_context || is_upstream_mfa;
+        let accepts_actual =
+            requested.is_empty() || (is_minimum && requested.iter().any(|class| is_password_class(class)));
+        let actual =
+            Acr::claim_value(methods, upstream).map_or_else(|| format!("{CLASS_PREFIX}unspecified"), str::to_owned);
         requested.iter().find(is_satisfied).cloned().or_else(|| accepts_actual.then_some(actual))
     }
 }
@@ -105,6 +145,7 @@ pub(super) fn find_sender(
 fn build_authorization_url(
     read: &impl Read,
     client: &StoredRecord<Clients>,
+    settings: &SamlSettings,
     request: VerifiedAuthnRequest,
     relay_state: &str,
 ) -> Result<Result<String, SamlRequestError>, AbortError> {
@@ -125,7 +166,7 @@ fn build_authorization_url(
     )?;
     let VerifiedAuthnRequest { acs_url, force_authn, passive, authn_contexts, .. } = &pending.request;
     let needs_mfa = authn_contexts.iter().any(|class| is_mfa_class(class))
-        && pending.select_authn_context(&[Amr::Password]).is_none();
+        && pending.select_authn_context(settings, &[Amr::Password], "").is_none();
     let query = Serializer::new(String::new())
         .extend_pairs([
             ("response_type", "code"),
@@ -162,7 +203,7 @@ pub fn begin_login(
         &endpoint_url_for(&realm.row, SSO_PATH),
         read.now().seconds(),
     ) {
-        Ok(request) => build_authorization_url(read, &client, request, &received.relay_state),
+        Ok(request) => build_authorization_url(read, &client, saml, request, &received.relay_state),
         Err(failure) => Ok(Err(failure.into())),
     }
 }
@@ -182,9 +223,12 @@ pub fn begin_idp_initiated_login(
         return Ok(None);
     };
     let Some(saml) = &client.row.saml else { return Ok(None) };
+    // The application must know a user by the same name as when it asks for the format in its metadata itself.
+    let listed_format = NAME_ID_FORMATS.into_iter().find(|(_, uri)| *uri == saml.service_provider.name_id_format);
     let request = VerifiedAuthnRequest {
         acs_url: saml.service_provider.default_acs_url.clone(),
+        name_id_format: listed_format.map(|(_, uri)| uri.to_owned()).unwrap_or_default(),
         ..VerifiedAuthnRequest::default()
     };
-    Ok(build_authorization_url(read, &client, request, relay_state)?.ok())
+    Ok(build_authorization_url(read, &client, saml, request, relay_state)?.ok())
 }

@@ -153,7 +153,9 @@ fn validate_subject_client(
     if is_revoked(read.marker::<ClientNotBefore>(&key)?) {
         return Ok(Err(InactiveGrantReason::SubjectClientInactive));
     }
-    let record = client::get(read, realm, &key.1)?;
-    let is_active = record.is_some_and(|client| client.row.active && created.0 > client.row.status_changed_revision);
+    let is_active = match client::get(read, realm, &key.1)? {
+        Some(client) => created.0 > client.row.status_changed_revision && client.row.is_usable(read, realm)?,
+        None => false,
+    };
     Ok(if is_active { Ok(key.1) } else { Err(InactiveGrantReason::SubjectClientInactive) })
 }

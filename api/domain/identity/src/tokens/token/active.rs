@@ -156,7 +156,9 @@ pub fn check_active(
         }
         match client::get(read, realm, subject_client)? {
             None => return Ok(Err(InactiveTokenReason::ClientNotFound)),
-            Some(record) if !record.row.active => return Ok(Err(InactiveTokenReason::ClientSuspended)),
+            Some(record) if !record.row.is_usable(read, realm)? => {
+                return Ok(Err(InactiveTokenReason::ClientSuspended));
+            }
             Some(record) if token.jti.revision.0 <= record.row.status_changed_revision => {
                 return Ok(Err(InactiveTokenReason::ClientRevoked));
             }
@@ -184,7 +186,7 @@ pub fn check_active(
     };
     Ok(match client::get(read, realm, &token.client)? {
         None => Err(InactiveTokenReason::ClientNotFound),
-        Some(client) if !client.row.is_active_at(read.now()) => Err(InactiveTokenReason::ClientSuspended),
+        Some(client) if !client.row.is_usable(read, realm)? => Err(InactiveTokenReason::ClientSuspended),
         Some(client) if token.jti.revision.0 <= client.row.status_changed_revision => {
             Err(InactiveTokenReason::ClientRevoked)
         }

@@ -169,7 +169,7 @@ fn introspect_refresh_token(
         Ok(active) => active,
         Err(error) => return Ok(Introspection::Inactive(error.into())),
     };
-    if !client.row.active {
+    if !client.row.is_usable(read, &realm.key)? {
         return Ok(Introspection::Inactive(InactiveTokenReason::ClientSuspended.into()));
     }
     if caller.record().introspect_own_audience_only && client.key.1 != *caller.id() {

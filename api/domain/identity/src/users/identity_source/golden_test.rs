@@ -47,7 +47,13 @@ fn record_encoding_is_stable() {
         server: "s".into(),
         certificate_expires_ms: 10,
         settings_revision: 11,
-        feeds: vec![MetadataFeed { url: "u".into(), idp_count: 2, valid_until_ms: 3, last_error: "f".into() }],
+        feeds: vec![MetadataFeed {
+            url: "u".into(),
+            idp_count: 2,
+            valid_until_ms: 3,
+            last_error: "f".into(),
+            first_loaded_ms: 0,
+        }],
         generation: 13,
         email_conflict_ms: 0,
     };

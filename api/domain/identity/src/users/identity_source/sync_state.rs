@@ -80,6 +80,10 @@ pub struct MetadataFeed {
     #[prost(string, tag = "4")]
     #[serde(rename = "fault")]
     pub last_error: String,
+    /// When a document with this expiry was first loaded, in ms; zero if that is unknown.
+    #[prost(uint64, tag = "5")]
+    #[serde(skip)]
+    pub first_loaded_ms: u64,
 }
 
 /// The synchronisation state of an identity source. All times are cluster time in ms; zero means never.

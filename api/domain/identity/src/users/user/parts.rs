@@ -336,7 +336,7 @@ impl LinkedIdentity {
     }
 
     /// Splits a SAML subject into its attribute ID and value. Most IDs are URNs, which contain colons themselves; the
-    /// URN of an object identifier ends with its last digit.
+    /// URN of an object identifier ends with its last digit, and a URL ends at the first colon in its path.
     #[must_use]
     pub fn attribute_and_value(&self) -> (&str, &str) {
         let subject = self.subject.as_str();
@@ -347,6 +347,11 @@ impl LinkedIdentity {
         let split = match number {
             Some((attribute, value)) => value.strip_prefix(':').map(|value| (attribute, value)),
             None if subject.starts_with("urn:") => subject.rsplit_once(':'),
+            None if subject.starts_with("http://") || subject.starts_with("https://") => {
+                let path = subject.splitn(4, '/').nth(3).unwrap_or_default();
+                let value = path.split_once(':').map(|(_, value)| value);
+                value.and_then(|value| Some((subject.strip_suffix(value)?.strip_suffix(':')?, value)))
+            }
             None => subject.split_once(':'),
         };
         split.unwrap_or(("", subject))
@@ -364,6 +369,11 @@ mod tests {
             ("urn:oid:1.3.6:https://idp!sp!x", ("urn:oid:1.3.6", "https://idp!sp!x")),
             ("urn:mace:dir:attribute-def:eduPersonUniqueId:m", ("urn:mace:dir:attribute-def:eduPersonUniqueId", "m")),
             ("eduPersonUniqueId:a:b", ("eduPersonUniqueId", "a:b")),
+            (
+                "http://schemas.xmlsoap.org/claims/PersonID:47:11",
+                ("http://schemas.xmlsoap.org/claims/PersonID", "47:11"),
+            ),
+            ("https://lab.example:8443/id:mira", ("https://lab.example:8443/id", "mira")),
             ("mira", ("", "mira")),
         ] {
             let linked = LinkedIdentity { kind: 2, subject: subject.into(), ..LinkedIdentity::default() };

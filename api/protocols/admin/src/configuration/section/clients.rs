@@ -34,7 +34,10 @@ const OWNER_FIELDS: [&str; 2] = ["owner_scope", "locked_fields"];
 /// The fields that can be set, each with the value null.
 static SETTABLE_FIELDS: LazyLock<ItemFields> = LazyLock::new(|| {
     let mut fields = to_all_fields(&ClientPatch::default());
-    fields.extend(["saml_name_id", "saml_attributes", "saml_encrypt"].map(|name| (name.to_owned(), Value::Null)));
+    fields.extend(
+        ["saml_name_id", "saml_attributes", "saml_encrypt", "saml_minimum_context"]
+            .map(|name| (name.to_owned(), Value::Null)),
+    );
     fields.retain(|name, _| !OWNER_FIELDS.contains(&name.as_str()));
     fields
 });

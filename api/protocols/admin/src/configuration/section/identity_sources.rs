@@ -73,7 +73,7 @@ pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> Con
             .get(source_setting::FEDERATION.name)
             .is_some_and(|value| value != source_setting::FEDERATION.default) =>
         {
-            FEDERATED
+            "edugain"
         }
         "ldap" => "openldap",
         kind => kind,

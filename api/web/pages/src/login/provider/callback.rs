@@ -21,7 +21,7 @@ use woad_identity::users::access_blocker::AccessBlocker;
 use woad_identity_sources::oidc_upstream::{
     self, CallbackError, CallbackParams, UnlinkedIdentity, UpstreamIdTokenError, UpstreamIdentity, UpstreamLoginState,
 };
-use woad_identity_sources::{MappingError, SourceConfig, SourceKind};
+use woad_identity_sources::{MappingError, SourceConfig, SourceKind, source_setting};
 use woad_ui::urls;
 
 use super::failure::ProviderFailureReason;
@@ -54,9 +54,10 @@ pub(crate) async fn indigo_callback(services: Services, call: PageCall) -> Resul
 
 /// Logs and counts a failed sign-in, and redirects to the sign-in page. The user sees `failure`; `log_detail` is only
 /// logged.
-pub(crate) fn reject(
+fn reject(
     page_request: &PageRequest,
     source: &SourceConfig,
+    issuer: &str,
     continuation: &str,
     failure: ProviderFailureReason,
     log_detail: &dyn Display,
@@ -64,17 +65,18 @@ pub(crate) fn reject(
     if failure != ProviderFailureReason::Unavailable {
         record_rejection(page_request, RejectionKind::SignIn, None);
     }
-    log_and_redirect(page_request, source, continuation, failure, log_detail)
+    log_and_redirect(page_request, source, issuer, continuation, failure, log_detail)
 }
 
 fn log_and_redirect(
     page_request: &PageRequest,
     source: &SourceConfig,
+    issuer: &str,
     continuation: &str,
     failure: ProviderFailureReason,
     log_detail: &dyn Display,
 ) -> Response {
-    tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", manager = %source.id, reason = %log_detail, "sign-in at an identity provider rejected");
+    tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", manager = %source.id, idp = issuer, reason = %log_detail, "sign-in at an identity provider rejected");
     if failure == ProviderFailureReason::Unavailable {
         page_request.services.metrics.record_sign_in(SignInOutcome::Unavailable);
     } else {
@@ -110,6 +112,7 @@ async fn sign_in_user(
             return Ok(log_and_redirect(
                 page_request,
                 source,
+                &identity.account.issuer,
                 continuation,
                 ProviderFailureReason::AccountInactive,
                 &blocker.name(),
@@ -164,6 +167,7 @@ async fn process_response(
     login_state: &UpstreamLoginState,
 ) -> Result<Response, PageError> {
     let source = connector.source();
+    let issuer = source.text(source_setting::ISSUER);
     let query = &page_request.call.query;
     let realm = &page_request.call.realm;
     let path = page_request.call.parts.uri.path();
@@ -171,12 +175,15 @@ async fn process_response(
     let callback_params = CallbackParams { path, state, issuer: query.get("iss") };
     let continuation = match login_state.validate_callback(source, callback_params) {
         Ok(continuation) => continuation,
-        Err(error) => return Ok(reject(page_request, source, "", ProviderFailureReason::InvalidResponse, &error)),
+        Err(error) => {
+            return Ok(reject(page_request, source, issuer, "", ProviderFailureReason::InvalidResponse, &error));
+        }
     };
     let Some(code) = query.get("code") else {
         return Ok(reject(
             page_request,
             source,
+            issuer,
             continuation,
             ProviderFailureReason::Declined,
             &to_single_line(query.get("error").unwrap_or("no code"), 80),
@@ -186,6 +193,7 @@ async fn process_response(
     complete_sign_in(
         page_request,
         source,
+        issuer,
         login_state,
         continuation,
         handle_callback(&source_context, connector, &realm.row, login_state, callback_params, code).await,
@@ -194,10 +202,11 @@ async fn process_response(
 }
 
 /// Completes a sign-in at an identity provider: creates a session, redirects an unlinked identity to linking or
-/// registration, or redirects to the sign-in page with an error.
+/// registration, or redirects to the sign-in page with an error. `issuer` is the provider's issuer or entity ID.
 pub(crate) async fn complete_sign_in(
     page_request: &PageRequest,
     source: &SourceConfig,
+    issuer: &str,
     login_state: &UpstreamLoginState,
     continuation: &str,
     outcome: Result<UpstreamLoginOutcome, UpstreamLoginError>,
@@ -220,6 +229,9 @@ pub(crate) async fn complete_sign_in(
         UpstreamLoginError::InsufficientClaims(MappingError::MissingId(_)) if source.kind == SourceKind::Saml => {
             ProviderFailureReason::NoIdentifier
         }
+        UpstreamLoginError::InsufficientClaims(MappingError::IdOutOfScope { .. }) => {
+            ProviderFailureReason::IdentifierOutOfScope
+        }
         UpstreamLoginError::InvalidIdToken(UpstreamIdTokenError::InvalidClaim("auth_time"))
         | UpstreamLoginError::InvalidCallback(CallbackError::NotReauthenticated) => {
             ProviderFailureReason::NotReauthenticated
@@ -232,7 +244,7 @@ pub(crate) async fn complete_sign_in(
         | UpstreamLoginError::InvalidIdToken(_)
         | UpstreamLoginError::InsufficientClaims(_) => ProviderFailureReason::InvalidResponse,
     };
-    Ok(reject(page_request, source, continuation, failure, &rejection))
+    Ok(reject(page_request, source, issuer, continuation, failure, &rejection))
 }
 
 /// Loads the upstream sign-in state from this browser's cookie, for a provider of one of these kinds.

@@ -30,6 +30,8 @@ pub(crate) enum ProviderFailureReason {
     AccountInactive,
     /// The user's SAML IdP sent no identifier by which they could be recognised next time.
     NoIdentifier,
+    /// The user's identifier is in a domain that their SAML IdP's metadata does not declare.
+    IdentifierOutOfScope,
     /// The provider sent identifiers that belong to different users.
     Ambiguous,
     /// The provider was asked to authenticate the user again, and did not.
@@ -37,7 +39,7 @@ pub(crate) enum ProviderFailureReason {
 }
 
 impl ProviderFailureReason {
-    const ALL: [Self; 10] = [
+    const ALL: [Self; 11] = [
         Self::Unavailable,
         Self::Declined,
         Self::InvalidResponse,
@@ -46,6 +48,7 @@ impl ProviderFailureReason {
         Self::RuleNotMet,
         Self::AccountInactive,
         Self::NoIdentifier,
+        Self::IdentifierOutOfScope,
         Self::Ambiguous,
         Self::NotReauthenticated,
     ];
@@ -60,6 +63,7 @@ impl ProviderFailureReason {
             Self::RuleNotMet => "provider-rule",
             Self::AccountInactive => "provider-stopped",
             Self::NoIdentifier => "saml-no-identifier",
+            Self::IdentifierOutOfScope => "saml-out-of-scope",
             Self::Ambiguous => "saml-ambiguous",
             Self::NotReauthenticated => "provider-not-recent",
         }

@@ -26,6 +26,8 @@ pub(crate) const LINK: &str = "link";
 
 /// The parameter that asks the provider for a second factor.
 pub(crate) const MFA: &str = "mfa";
+/// The parameter that reports that a SAML IdP has declined the request for a second factor.
+pub(crate) const MFA_UNSUPPORTED: &str = "mfa_unsupported";
 /// The parameter that asks the provider for a new sign-in.
 pub(crate) const FORCE_LOGIN: &str = "again";
 
@@ -43,7 +45,7 @@ pub(crate) fn start_path(source: &SourceConfig) -> String {
     format!("/login/with/{}", source.id)
 }
 
-/// Returns the URL that repeats a sign-in at the provider with this issuer, with [`MFA`] or [`FORCE_LOGIN`] set.
+/// Returns the URL that repeats a sign-in at the provider with this issuer, with parameters such as [`MFA`] set.
 pub(crate) fn repeat_url(source: &SourceConfig, issuer: &str, continuation: &str, demands: &[&str]) -> String {
     let demands = demands.iter().map(|name| (*name, "true"));
     urls::build(
@@ -155,7 +157,7 @@ pub(crate) async fn start_sign_in(
     if return_target.is_none() && !continuation.is_empty() {
         return Err(page_request.fail(PageErrorKind::Stale));
     }
-    let login_state = UpstreamLoginState::new(
+    let mut login_state = UpstreamLoginState::new(
         connector.source(),
         &page_request.random()?,
         page_request.call.query.has(LINK),
@@ -163,6 +165,7 @@ pub(crate) async fn start_sign_in(
         now,
         continuation,
     );
+    login_state.is_mfa_unsupported = page_request.call.query.has(MFA_UNSUPPORTED);
     let location = if connector.source().kind.is_oauth() {
         let Ok(metadata) = connector.metadata().await else {
             return Ok(ProviderFailureReason::Unavailable.redirect_to_login(connector.source(), continuation));

@@ -8,7 +8,7 @@ use woad_http::{Services, cookie};
 use woad_identity::RealmId;
 use woad_identity::authentication::session::LiveSession;
 use woad_identity::protocols::saml_idp::logout::{self, LogoutRound, LogoutStep};
-use woad_identity::protocols::saml_idp::{LOGOUT_PATH, ReceivedMessage, SamlError};
+use woad_identity::protocols::saml_idp::{LOGOUT_PATH, ReceivedMessage, SamlError, SamlRequestError};
 
 use super::metadata::{load_identity_provider, reject};
 use crate::error::PageError;
@@ -60,6 +60,8 @@ async fn handle_logout_request(
     });
     let (round, terminated) = match result.await? {
         Ok(result) => result,
+        // Anyone could have sent it, so the user is asked. Several SAML libraries sign nothing by default.
+        Err(SamlRequestError::Message(SamlError::Unsigned)) => return Ok(page::see_other("/logout")),
         Err(reason) => return reject(page_request, &reason).await,
     };
     let next = page_request.view(Freshness::Local, |view| round_url(view, &realm.key, &round)).await?;

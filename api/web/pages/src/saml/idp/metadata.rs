@@ -53,8 +53,8 @@ pub(super) async fn metadata(services: Services, call: PageCall) -> Result<Respo
 }
 
 pub(super) async fn reject(page_request: &PageRequest, reason: &SamlRequestError) -> Result<Response, PageError> {
-    tracing::info!(reason = %reason, "request from a SAML client rejected");
+    tracing::info!(reason = %reason.log_detail(), "request from a SAML client rejected");
     let is_malformed = matches!(reason, SamlRequestError::Message(error) if error.is_malformed());
     let keys = ["saml-application-rejected-title", "saml-application-rejected"];
-    crate::saml::page::render_rejection(page_request, keys, &reason.to_string(), is_malformed).await
+    crate::saml::page::render_rejection(page_request, keys, &reason.to_string(), is_malformed, "").await
 }

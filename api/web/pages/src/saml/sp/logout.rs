@@ -12,7 +12,7 @@ use woad_identity::authentication::session::LiveSession;
 use woad_identity_sources::saml_sp::{self, IdpSummary, LOGOUT_PATH, ReceivedMessage, idps};
 use woad_identity_sources::{SourceConfig, source_setting};
 
-use super::{SamlMessageError, reject_logout};
+use super::rejection::{ClaimedSender, SamlMessageError, reject_logout};
 use crate::error::PageError;
 use crate::login::provider::callback::clear_login_state;
 use crate::page;
@@ -111,13 +111,14 @@ async fn handle_logout_request(
     page_request: &PageRequest,
     received: Result<ReceivedMessage, saml_sp::SamlError>,
 ) -> Result<Response, PageError> {
+    let sender = ClaimedSender::new("", &received.as_ref().map(ReceivedMessage::issuer).unwrap_or_default());
     let result = match received {
         Ok(received) => execute_logout_request(page_request, &received).await?,
         Err(error) => Err(error.into()),
     };
     match result {
         Ok(url) => Ok(page::see_other(&url)),
-        Err(rejection) => reject_logout(page_request, &rejection).await,
+        Err(rejection) => reject_logout(page_request, &sender, &rejection).await,
     }
 }
 

@@ -43,7 +43,9 @@ mod tests;
 pub use assign_owner::{OwnerError, add_owner, remove_owner};
 pub use claim::redeem;
 pub use expiry::{expire, has_administrator_decision, list_expired, record_use, should_record_use};
-pub use federated::{FederationMember, is_chain_due, register_member};
+pub use federated::{
+    ChainStatus, FederationMember, ResolutionCause, build_member_defaults, load_chain_status, register_member,
+};
 pub use form_client_id::{FormClientId, derive_form_client_id};
 pub use manage::{ManagementRequest, is_registration_token, load_authorized, remove, replace};
 pub use metadata::ClientMetadata;

@@ -284,7 +284,7 @@ pub(super) fn check_client(
 fn check_transport(client: &Client, target: &ResponseTarget, request: &AuthorizationRequest) -> Option<AuthorizeError> {
     let requires_par = client.require_pushed_authorization_requests;
     // The client was registered automatically, so each request must prove that it comes from that client.
-    let is_automatic = client.trust.as_ref().is_some_and(|trust| !trust.explicit);
+    let is_automatic = client.is_registered_automatically();
     if requires_par && request.pushed_hash().is_none() {
         Some(invalid_parameter("request_uri", "this client must use pushed authorization requests"))
     } else if requires_par && request.redirect_uri().is_none() {

@@ -1,13 +1,13 @@
 //! The three ways in which a client sends an authorization request: as plain parameters, signed (RFC 9101), or pushed
 //! beforehand (RFC 9126).
 
-use raft_store_core::{AbortError, Read, StoredRecord};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx};
 
 use super::error::{AuthorizeError, AuthorizePageError, AuthorizeRedirectError, AuthorizeRequestError};
 use super::par::{self, RequestUri};
 use super::parameters::RequestParameters;
 use super::request::{AuthorizationRequest, ParsedRequest, RequestFields};
-use crate::clients::client::{self, FetchedKeys, RequestObject};
+use crate::clients::client::{self, FetchedKeys, RequestObject, RequestObjectError};
 use crate::realms::realm::Realms;
 
 /// An authorization request as the browser presents it.
@@ -72,7 +72,32 @@ impl SignedRequest {
         };
         Ok(match self.object.verify(&client.row, fetched, &realm.row.issuer, read.now()) {
             Ok(signed_parameters) => AuthorizationRequest::parse(&signed_parameters).map(ParsedRequest::mark_signed),
-            Err(error) => Err(self.error_redirect.clone().with_error(error.into())),
+            Err(error) => Err(self.reject(error)),
         })
+    }
+
+    /// Like [`Self::verify`], but also records the use of an automatically registered client's request object, which
+    /// is accepted only once (OpenID Federation §12.1.1.1). The caller must commit the transaction if it has written.
+    ///
+    /// # Errors
+    /// Inner error: see [`AuthorizeRequestError`]. Outer error: when storage fails.
+    pub fn verify_once(
+        &self,
+        tx: &mut Tx<'_>,
+        realm: &StoredRecord<Realms>,
+        fetched: Option<&FetchedKeys>,
+    ) -> Result<Result<ParsedRequest, AuthorizeRequestError>, AbortError> {
+        let parsed = self.verify(tx, realm, fetched)?;
+        let is_single_use = parsed.is_ok()
+            && client::get(tx, &realm.key, &self.error_redirect.client_id)?
+                .is_some_and(|client| client.row.is_registered_automatically());
+        if is_single_use && !self.object.mark_used(tx, &realm.key)? {
+            return Ok(Err(self.reject(RequestObjectError::Replayed)));
+        }
+        Ok(parsed)
+    }
+
+    fn reject(&self, error: RequestObjectError) -> AuthorizeRequestError {
+        self.error_redirect.clone().with_error(error.into())
     }
 }

@@ -107,7 +107,7 @@ pub(super) fn find_client_and_target(
         },
         (None, _) => return Ok(Err(AuthorizePageError::ClientUnknown)),
     };
-    if !client.row.is_active_at(read.now()) {
+    if !client.row.is_usable(read, &realm.key)? {
         return Ok(Err(AuthorizePageError::ClientSuspended));
     }
     Ok(ResponseTarget::resolve(&realm.row, &client, requested).map(|target| (client, target)))

@@ -72,7 +72,7 @@ pub fn identify_client(
     let Ok(id) = ClientId::parse(presented.client_id) else { return Ok(Err(ClientAuthError::UnknownClient)) };
     Ok(match client::get(tx, &realm.key, &id)? {
         Some(client) if client.row.fapi2 => Err(ClientAuthError::WrongMethod),
-        Some(client) if client.row.active => Ok(client),
+        Some(client) if client.row.is_usable(tx, &realm.key)? => Ok(client),
         Some(_) => Err(ClientAuthError::Suspended),
         None => Err(ClientAuthError::UnknownClient),
     })

@@ -108,8 +108,9 @@ pub(super) fn build_prompt(
 ) -> Result<Result<DeviceConsentPrompt, UserCodeError>, AbortError> {
     let request = code.request()?;
     let id = ClientId::parse(request.client_id()).map_err(|_| AbortError::corrupt("device code client"))?;
-    let Some(client) = client::get(read, &realm.key, &id)?.filter(|client| client.row.active) else {
-        return Ok(Err(UserCodeError::ClientUnavailable));
+    let client = match client::get(read, &realm.key, &id)? {
+        Some(client) if client.row.is_usable(read, &realm.key)? => client,
+        _ => return Ok(Err(UserCodeError::ClientUnavailable)),
     };
     // A login after the device's request is a login for this request.
     let context = AuthorizeContext { request: &request, session: Some(session), login_after_ms: Some(code.created_ms) };
