@@ -12,6 +12,8 @@ mod binding;
 pub mod certificate;
 mod encryption;
 mod error;
+#[doc(hidden)]
+pub mod fuzz;
 mod instant;
 mod key_pair;
 mod local_idp;

@@ -11,8 +11,8 @@ use woad_identity::{Kid, fuzz};
 use woad_test_realm::new_realm;
 
 /// Signing keys that are used only in this realm.
-const ES256: (&[u8], &str) = (include_bytes!("../fixtures/es256.p8"), include_str!("../fixtures/es256.jwk"));
-const RS256: (&[u8], &str) = (include_bytes!("../fixtures/rs256.p8"), include_str!("../fixtures/rs256.jwk"));
+pub(crate) const ES256: (&[u8], &str) = (include_bytes!("../fixtures/es256.p8"), include_str!("../fixtures/es256.jwk"));
+pub(crate) const RS256: (&[u8], &str) = (include_bytes!("../fixtures/rs256.p8"), include_str!("../fixtures/rs256.jwk"));
 /// Valid tokens, signed with these keys.
 pub(crate) const VALID_TOKENS: &str = include_str!("../fixtures/tokens.txt");
 /// JWTs that are signed with these keys, but must be rejected because of their claims.

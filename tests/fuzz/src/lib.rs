@@ -14,8 +14,10 @@
 )]
 
 mod fixture;
+mod jws;
 pub mod mutate;
 mod replica;
+mod saml_fixture;
 mod script;
 pub mod targets;
 
@@ -39,10 +41,11 @@ macro_rules! for_each_target {
     ($then:ident) => {
         $then! {
             addresses, attribute_certificate, audit_chain, authority_policy, authorize_query, backup_manifest,
-            backup_segment, basic_auth, certificate, certificate_chain, client_assertion, client_metadata,
-            cluster_rows, config_environment, config_file, cookie, distinguished_name, entry, entry_script, form, host, import_lines,
-            join_token, jti, jwt, jwt_claims, keys, log_record, password_hash, path_scope, peer_message, policy_scope,
-            proxy_protocol, recovery_bundle, redirect_uri, request_headers, revocation_list, rewritten_row, saml, scim_conditions,
+            backup_segment, basic_auth, certificate, certificate_chain, client_assertion, client_metadata, cluster_rows,
+            config_environment, config_file, cookie, distinguished_name, dpop_proof, entity_statement, entry,
+            entry_script, form, host, import_lines, join_token, jti, jwt, jwt_claims, keys, log_record, password_hash,
+            path_scope, peer_message, policy_scope, proxy_protocol, recovery_bundle, redirect_uri, request_headers,
+            request_object, revocation_list, rewritten_row, saml, saml_assertion, saml_response, scim_conditions,
             scim_filter, scim_patch, scim_resource, scim_search, scopes, signed_request, snapshot_stream, ssh_key,
             stored_state, trusted_proxy, user_certificate, user_name, voms_request
         }

@@ -2,12 +2,11 @@
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use woad_saml::{SamlSp, ReceivedMessage, metadata};
+use woad_saml::{ReceivedMessage, SamlSp, metadata};
 
 use crate::Target;
+use crate::saml_fixture::{NOW, XML_TOKENS, local_idp, local_sp};
 
-/// 2027-01-01.
-const NOW: u64 = 1_798_761_600;
 const SP_METADATA: &str = r#"<EntityDescriptor xmlns="urn:oasis:names:tc:SAML:2.0:metadata" entityID="urn:a"><!-- c -->
 <SPSSODescriptor protocolSupportEnumeration="urn:oasis:names:tc:SAML:2.0:protocol"><AssertionConsumerService index="1"
 Binding="urn:oasis:names:tc:SAML:2.0:bindings:HTTP-POST" Location="https://a.example/?a&amp;b"/></SPSSODescriptor></EntityDescriptor>"#;
@@ -17,13 +16,13 @@ protocolSupportEnumeration="urn:oasis:names:tc:SAML:2.0:protocol"/></m:EntityDes
 const AUTHN_REQUEST: &str = r#"<AuthnRequest xmlns="urn:oasis:names:tc:SAML:2.0:protocol" ID="_1" IssueInstant="2027-01-01T00:00:00Z">
 <Issuer xmlns="urn:oasis:names:tc:SAML:2.0:assertion">urn:<![CDATA[a]]></Issuer></AuthnRequest>"#;
 
-pub(super) const TARGET: Target = Target {
-    name: "saml",
-    run: target,
-    seeds: || crate::text_seeds(&[SP_METADATA, IDP_METADATA, AUTHN_REQUEST]),
-    dictionary: &["<", "</", "/>", "\"", " xmlns:a=\"b\"", " xmlns=\"\"", "a:", "&#x", "&lt;", "<!--", "-->", "<![CDATA[", "]]>", "<?", "?>", "<!DOCTYPE"],
-    rounds: 3_000,
-};
+pub(super) const TARGET: Target = Target { name: "saml", run: target, seeds, dictionary: XML_TOKENS, rounds: 3_000 };
+
+fn seeds() -> Vec<Vec<u8>> {
+    let complete_idp = local_idp().render_metadata("Identity provider");
+    let complete_sp = local_sp().render_metadata("Service provider", "https://sp.example/privacy", &[]);
+    crate::text_seeds(&[SP_METADATA, IDP_METADATA, AUTHN_REQUEST, &complete_idp, &complete_sp])
+}
 
 /// Checks that nothing verifies against a key that does not exist, and that a request is accepted only if its issuer is
 /// the service provider.
