@@ -229,6 +229,8 @@ async fn email_name_id_identifies_a_user_only_if_nothing_better_is_sent() -> Res
     };
     let first = sign_in_as("office@u0.example", &[(SUBJECT_ID, "1@u0.example"), ("uid", "ada")]).await?;
     ensure!(sign_in_as("office@u0.example", &[(SUBJECT_ID, "2@u0.example"), ("uid", "ben")]).await? != first);
+    sign_in_as("office@u0.example", &[("uid", "office")]).await?;
+    ensure!(sign_in_as("office@u0.example", &[(SUBJECT_ID, "1@u0.example"), ("uid", "ada")]).await? == first);
 
     // A user keeps their account when the IdP begins to send a better identifier.
     let mira = sign_in_as("mira@u0.example", &[("uid", "mira")]).await?;

@@ -39,7 +39,7 @@ async fn identifier_in_another_scope_is_accepted_only_if_it_is_already_linked() 
     let FederationFixture { fixture, key, .. } = start(Value::Null).await?;
     let foreign = [(EPPN, "mira@old-name.example")];
     let (_, page) = log_in_at_idp(&fixture, 4, &key, &foreign).await?;
-    ensure!(page_contains(&page, "a domain that its metadata does not declare"), "{page:?}");
+    ensure!(page_contains(&page, "not in any domain that its metadata declares"), "{page:?}");
     let mira = TestUser::create(fixture.admin(), &fixture.realm, "mira").await?;
     let link = format!("--kind saml --issuer {} --subject {EPPN}:{}", entity_id(4), foreign[0].1);
     fixture.woadctl(&format!("user linked-account add main mira {link}"))?;

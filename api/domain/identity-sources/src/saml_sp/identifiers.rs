@@ -59,7 +59,7 @@ pub struct ReceivedIdentifier {
 /// Returns the assertion's identifiers that `id_from` lists, in that order. An identifier outside the IdP's scopes is
 /// accepted only if it is already linked to an account, because INDIGO IAM and release 0.3 did not check scopes. The
 /// same applies to a name ID that is not persistent, if an earlier identifier is accepted: it may be an email address
-/// that several users have, or change with every sign-in.
+/// that several users have, or change with every sign-in. It is omitted if an earlier identifier is linked.
 ///
 /// # Errors
 /// When storage fails.
@@ -70,6 +70,7 @@ pub fn list_received(
     assertion: &VerifiedAssertion,
 ) -> Result<Vec<ReceivedIdentifier>, AbortError> {
     let mut received: Vec<ReceivedIdentifier> = Vec::new();
+    let mut has_linked = false;
     for (name, value) in source.items(source_setting::ID_FROM).filter_map(|word| find_identifier(assertion, word)) {
         let identity = LinkedIdentity {
             kind: LinkedIdentity::SAML,
@@ -80,9 +81,14 @@ pub fn list_received(
         if text::validate(&identity.subject, 1, limits::IDENTITY).is_err() {
             continue;
         }
-        let is_redundant = is_unstable_name_id(assertion, name) && received.iter().any(|earlier| earlier.is_accepted);
-        let is_accepted = (!is_redundant && is_in_scope(source, idp, name, value))
-            || unchecked::user::find_by_identity(read, &source.realm, identity.identity_key())?.is_some();
+        let is_unstable = is_unstable_name_id(assertion, name);
+        if is_unstable && has_linked {
+            continue;
+        }
+        let is_linked = unchecked::user::find_by_identity(read, &source.realm, identity.identity_key())?.is_some();
+        has_linked |= is_linked;
+        let is_redundant = is_unstable && received.iter().any(|earlier| earlier.is_accepted);
+        let is_accepted = is_linked || (!is_redundant && is_in_scope(source, idp, name, value));
         let identifier = ReceivedIdentifier { identity, value: value.to_owned(), is_accepted };
         if !received.contains(&identifier) {
             received.push(identifier);
