@@ -92,6 +92,11 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations: {summary: "An identity source of {{ $labels.job }} needs attention: see woadctl source list"}
+      - alert: WoadSamlNeedsAttention
+        expr: max by (job) (woad_saml_warnings) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "A SAML application or certificate of {{ $labels.job }} needs attention: see woadctl federation check"}
       - alert: WoadCertificateEnds
         expr: >-
           (woad_tls_certificate_not_after_timestamp_seconds > 0) - time() < 14 * 86400

@@ -51,6 +51,11 @@ impl DocumentServer {
         Ok(Self { origin, documents, _task: AbortOnDropHandle::new(task) })
     }
 
+    /// Stops serving the document at a path.
+    pub fn remove(&self, path: &str) {
+        self.documents.lock().unwrap_or_else(PoisonError::into_inner).remove(path);
+    }
+
     /// Serves a document at a path, which may include a query, and returns its URL.
     pub fn put(&self, path: &str, document: String) -> String {
         self.documents.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned(), document.into());

@@ -52,6 +52,14 @@ impl HttpsEndpoint {
         Ok(Self { base_url: format!("https://{HOST}:{}", address.port()), client, password_timeout: timeout })
     }
 
+    /// Creates a client for another server, whose certificate names its IP address.
+    ///
+    /// # Errors
+    /// When the certificate is unusable.
+    pub fn for_ip_address(address: SocketAddr, ca_pem: &str) -> Result<Self> {
+        Ok(Self { base_url: format!("https://{address}"), ..Self::new(address, ca_pem)? })
+    }
+
     /// Creates a client that connects from the given IP address, optionally with a client certificate and its key
     /// (PEM).
     ///

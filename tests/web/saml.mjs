@@ -38,9 +38,43 @@ async function connect() {
   await ours(/^\/identity-managers\/lab$/);
   while (!(await main.innerText()).includes('Last change')) await page.reload();
   await says('/saml/metadata/lab');
-  writeFileSync(`${asked.simplesamlphp.folder}/sp.xml`, await (await page.request.get(at('/saml/metadata/lab'))).text());
   await page.goto(at('/identity-managers/fed'));
   await look('federation');
+  await manageFederation();
+}
+
+/** Gives an identity provider a rule, blocks and unblocks it, and rolls the key of the source `lab` over. */
+async function manageFederation() {
+  await press('link', 'Identity providers');
+  await look('idps');
+  await page.locator('#search').fill('u7.example');
+  await press('button', 'Search');
+  await press('link', 'University of Helberg 0');
+  await page.locator('#lines-rules').fill('newcomers=sometimes');
+  await press('button', 'Save');
+  await says('must be one of');
+  await page.locator('#lines-rules').fill('newcomers=refuse');
+  await press('button', 'Save');
+  await says('Own rules');
+  await look('idp');
+  await press('button', 'Block…');
+  await press('button', 'Block');
+  await says('Blocked');
+  await press('button', 'Unblock');
+  await says('Own rules');
+
+  await page.goto(at('/federation'));
+  await look('own-metadata');
+  await press('link', 'SAML service provider for lab');
+  await press('button', 'Add a key');
+  await says('Step 2 of 3');
+  await look('rollover');
+  for (const step of ['Promote the next key', 'Retire the previous key']) {
+    await press('button', `${step}…`);
+    await press('button', step);
+  }
+  await says('Step 1 of 3');
+  writeFileSync(`${asked.simplesamlphp.folder}/sp.xml`, await (await page.request.get(at('/saml/metadata/lab'))).text());
 }
 
 /** By default, a user without an account is only welcomed. The administrator then has accounts created instead. */

@@ -40,6 +40,12 @@ impl RequestSubject {
         objects.extend(message.map(|id| ("message", percent_decode_str(id).decode_utf8_lossy().into_owned())));
         let mut segments = path.split('/').skip_while(|segment| *segment != "realms").peekable();
         while let Some(segment) = segments.next() {
+            // A federation's keys are not the realm's signing keys, and are addressed by their entity.
+            if segment == "federation" && segments.next_if_eq(&"keys").is_some() {
+                objects.extend(
+                    segments.next().map(|name| ("entity", percent_decode_str(name).decode_utf8_lossy().into_owned())),
+                );
+            }
             let Some((_, noun)) = COLLECTIONS.iter().find(|(name, _)| *name == segment) else { continue };
             // Events are numbered. Any other segment in this position is an operation on the whole collection.
             let is_name = |name: &&str| !name.is_empty() && (*noun != "event" || name.parse::<u64>().is_ok());

@@ -5,8 +5,8 @@ use crate::admin::AdminClient;
 use crate::admin::login::operator_only_error;
 use crate::commands::{
     OperatorContext, access_report, access_review, app_policy, app_role, audit, aup, backup, claim, client, cluster,
-    compare, config, email, email_template, exchange_policy, explain, export, group, group_manager, import, invitation,
-    join_token, key, lifecycle, log, login, member, organisation, realm, registration, report, role, scope,
+    compare, config, email, email_template, exchange_policy, explain, export, federation, group, group_manager, import,
+    invitation, join_token, key, lifecycle, log, login, member, organisation, realm, registration, report, role, scope,
     scope_policy, settings, setup, source, subscription, support, top, upgrade, user, voms, webhook, workload_issuer,
 };
 use crate::demo;
@@ -59,6 +59,7 @@ pub(crate) async fn run(cli: Cli) -> Result<(), CliError> {
         CliCommand::Invitation(command) => invitation::run(&operator, command).await,
         CliCommand::Aup(command) => aup::run(&operator, *command).await,
         CliCommand::Source(command) => source::run(&operator, command).await,
+        CliCommand::Federation(command) => federation::run(&operator, command).await,
         CliCommand::Policy(command) => scope_policy::run(&operator, command).await,
         CliCommand::Scope(command) => scope::run(&operator, command).await,
         CliCommand::Claim(command) => claim::run(&operator, command).await,

@@ -10,7 +10,7 @@ use super::tree::MAX_HELP_WIDTH;
 const GROUPS: [(&str, &[&str]); 10] = [
     ("Cluster operation", &["setup", "cluster", "token", "upgrade", "backup", "settings"]),
     ("Signing in", &["login", "logout", "whoami"]),
-    ("Realms", &["realm", "config", "aup", "organisation", "voms"]),
+    ("Realms", &["realm", "config", "aup", "organisation", "federation", "voms"]),
     (
         "Users and groups",
         &["user", "group", "member", "manager", "admin", "source", "registration", "invitation", "lifecycle"],

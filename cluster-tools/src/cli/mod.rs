@@ -14,8 +14,8 @@ use clap::{Parser, Subcommand};
 
 use crate::commands::{
     access_report, access_review, app_policy, app_role, audit, aup, backup, claim, client, cluster, config, email,
-    email_template, exchange_policy, explain, export, group, group_manager, import, invitation, join_token, key,
-    lifecycle, log, login, member, organisation, realm, registration, report, role, scope, scope_policy, settings,
+    email_template, exchange_policy, explain, export, federation, group, group_manager, import, invitation, join_token,
+    key, lifecycle, log, login, member, organisation, realm, registration, report, role, scope, scope_policy, settings,
     setup, source, subscription, support, top, upgrade, user, voms, webhook, workload_issuer,
 };
 use crate::connection::ConnectionArgs;
@@ -146,6 +146,9 @@ pub(crate) enum CliCommand {
     /// Manage identity sources: the directories and identity providers that users come from.
     #[command(subcommand, aliases = ["idm", "identity-manager", "identity-managers"])]
     Source(source::SourceCommand),
+    /// Check the realm's SAML and OpenID Federation metadata, and roll its keys over.
+    #[command(subcommand)]
+    Federation(federation::FederationCommand),
     /// Manage scope policies, which control the scopes that users can get in their tokens.
     #[command(subcommand)]
     Policy(scope_policy::PolicyCommand),

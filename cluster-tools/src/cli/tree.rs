@@ -55,7 +55,8 @@ const REALM_OPTION_HELP: &str =
 const REALM_ALTERNATIVE_HELP: &str = "Realm ID, as an alternative to the first argument";
 
 /// Nouns whose read commands support `--stale`, which reads from one node's local state.
-const STALE_NOUNS: [&str; 27] = [
+const STALE_NOUNS: [&str; 28] = [
+    "federation",
     "claim",
     "workload-issuer",
     "realm",

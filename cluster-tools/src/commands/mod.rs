@@ -20,6 +20,7 @@ pub(crate) mod email_template;
 pub(crate) mod exchange_policy;
 pub(crate) mod explain;
 pub(crate) mod export;
+pub(crate) mod federation;
 mod grant_type;
 pub(crate) mod group;
 pub(crate) mod group_manager;

@@ -63,6 +63,8 @@ pub(crate) enum ReportCommand {
     UnusedClients(PeriodReportArgs),
     /// Report clients and settings that are less secure than they could be, each with a remedy.
     Weak(ReportArgs),
+    /// Report the accounts that have the same SAML identifier in different spellings.
+    DuplicateIdentifiers(ReportArgs),
 }
 
 /// Fetches all pages of a report and merges them.
@@ -129,6 +131,9 @@ pub(crate) async fn run(operator: &OperatorContext, command: ReportCommand) -> R
         ReportCommand::Tokens(args) => ("tokens", args),
         ReportCommand::UnusedAccounts(args) => ("unused-accounts", args),
         ReportCommand::UnusedClients(args) => ("unused-clients", args),
+        ReportCommand::DuplicateIdentifiers(common) => {
+            ("duplicate-identifiers", PeriodReportArgs { common, days: None })
+        }
         ReportCommand::Weak(common) => ("weak", PeriodReportArgs { common, days: None }),
     };
     show(operator, common.report_format, || ApiCall::new(&REPORT, &[&common.realm, name]).query_opt("days", days)).await

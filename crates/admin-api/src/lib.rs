@@ -22,6 +22,7 @@ mod endpoint;
 pub mod erasure;
 pub mod exchange;
 pub mod explain;
+pub mod federation;
 pub mod group;
 pub mod group_request;
 pub mod identity_source;

@@ -22,11 +22,14 @@ use woad_admission::IpNetwork;
 use crate::address::classify_address;
 use crate::concurrency_limits::{ConcurrencyLimits, MIN_DELIVERY_CONNECTIONS, RequestPurpose, Requester, SlotPool};
 use crate::error::FetchError;
+use crate::metadata_file;
 use crate::round_trip::{BodyMode, OutgoingResponse, PreparedRequest, connect, load_client_config, send_request};
 use crate::tls::TlsOverrides;
 
 /// The only port allowed for HTTPS servers on the public internet.
 const HTTPS_PORT: u16 = 443;
+/// The only port allowed for HTTP servers on the public internet.
+const HTTP_PORT: u16 = 80;
 
 /// An outbound HTTP request with any method.
 pub struct OutgoingRequest<'a> {
@@ -48,6 +51,7 @@ pub struct OutgoingRequest<'a> {
 pub struct OutgoingClient {
     allowed_networks: Box<[IpNetwork]>,
     ca_file: Option<PathBuf>,
+    metadata_dir: Option<PathBuf>,
     tls: OnceCell<Arc<ClientConfig>>,
     slots: SlotPool,
 }
@@ -60,6 +64,7 @@ impl OutgoingClient {
         Self {
             allowed_networks: allowed.into(),
             ca_file,
+            metadata_dir: None,
             tls: OnceCell::new(),
             slots: SlotPool::new(MIN_DELIVERY_CONNECTIONS),
         }
@@ -70,6 +75,12 @@ impl OutgoingClient {
     #[must_use]
     pub fn with_delivery_connections(self, connections: usize) -> Self {
         Self { slots: SlotPool::new(connections), ..self }
+    }
+
+    /// Sets the directory from which SAML metadata may be read.
+    #[must_use]
+    pub fn with_metadata_dir(self, metadata_dir: Option<PathBuf>) -> Self {
+        Self { metadata_dir, ..self }
     }
 
     /// Returns the concurrency limits for a purpose.
@@ -98,17 +109,21 @@ impl OutgoingClient {
     }
 
     /// Fetches SAML metadata and forwards it in chunks. The receiver enforces the size limit: once it closes, the rest
-    /// is not read.
+    /// is not read. The URL may also use `http` or `file`, in which case the caller must verify a signature.
     ///
     /// # Errors
     /// See [`FetchError`]. Any status other than 200 is an error.
     pub async fn fetch_saml_metadata(
         &self,
+        purpose: RequestPurpose,
         url: &str,
         trust: TlsOverrides<'_>,
         chunks: mpsc::Sender<Bytes>,
     ) -> Result<(), FetchError> {
         let url = Url::parse(url).map_err(|_| FetchError::InvalidUrl)?;
+        if url.scheme() == "file" {
+            return metadata_file::stream(self.metadata_dir.as_deref(), &url, chunks).await;
+        }
         let headers =
             HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("application/samlmetadata+xml, */*;q=0.5"))]);
         let body_mode = BodyMode::Stream(chunks);
@@ -122,7 +137,7 @@ impl OutgoingClient {
             is_success,
             tls_overrides: trust,
         };
-        self.send(RequestPurpose::Metadata.into(), prepared).await.map(drop)
+        self.send(purpose.into(), prepared).await.map(drop)
     }
 
     /// Sends a request and returns the response, whatever its status.
@@ -234,12 +249,20 @@ impl OutgoingClient {
     ) -> Result<OutgoingResponse, FetchError> {
         let url = prepared.url;
         let has_no_credentials = url.username().is_empty() && url.password().is_none();
-        let host =
-            url.host().filter(|_| has_no_credentials && url.scheme() == "https").ok_or(FetchError::InvalidUrl)?;
-        let port = url.port().unwrap_or(HTTPS_PORT);
-        let addresses = self.resolve_allowed(requester, &host, port, &[HTTPS_PORT]).await?;
+        let standard_port = match (url.scheme(), &prepared.body_mode) {
+            ("https", _) => HTTPS_PORT,
+            // Only SAML metadata is streamed.
+            ("http", BodyMode::Stream(_)) => HTTP_PORT,
+            _ => return Err(FetchError::InvalidUrl),
+        };
+        let host = url.host().filter(|_| has_no_credentials).ok_or(FetchError::InvalidUrl)?;
+        let port = url.port().unwrap_or(standard_port);
+        let addresses = self.resolve_allowed(requester, &host, port, &[standard_port]).await?;
         let _slot = self.slots.acquire_connection(requester, &addresses).await?;
         let stream = connect(&addresses).await?;
+        if standard_port == HTTP_PORT {
+            return send_request(stream, prepared).await;
+        }
         let name = match &host {
             Host::Domain(name) => ServerName::try_from((*name).to_owned()).map_err(|_| FetchError::InvalidUrl)?,
             Host::Ipv4(address) => ServerName::from(IpAddr::from(*address)),

@@ -46,6 +46,8 @@ pub enum RequestPurpose {
     IdentitySources,
     /// Downloading federation metadata, which is large.
     Metadata,
+    /// Querying the SAML metadata of one entity, which anyone can trigger.
+    MetadataQueries,
     /// Sending a realm's events and users to the subscriptions that administrators have set up.
     Subscriptions,
 }
@@ -57,6 +59,7 @@ impl RequestPurpose {
         let (connections, per_server, per_realm, lookups) = match self {
             Self::ClientKeys | Self::NewClients => return ConcurrencyLimits::CLIENT_KEYS,
             Self::Metadata => (8, 2, 8, 8),
+            Self::MetadataQueries => (8, 4, 8, 8),
             // Administrators configure these servers, and every sign-in may depend on one of them.
             Self::IdentitySources => (32, 16, 32, 64),
             // The jobs limit each destination. Many destinations share an IP address, and must not wait for each other.
@@ -71,7 +74,9 @@ impl RequestPurpose {
     pub const fn timeout(self) -> Duration {
         match self {
             // A caller is waiting for the response.
-            Self::ClientKeys | Self::NewClients | Self::IdentitySources => Duration::from_secs(5),
+            Self::ClientKeys | Self::NewClients | Self::IdentitySources | Self::MetadataQueries => {
+                Duration::from_secs(5)
+            }
             // The time that the Standard Webhooks specification gives receivers.
             Self::Webhooks | Self::Subscriptions => Duration::from_secs(15),
             // Enough for a hundred megabytes over a slow link.

@@ -57,6 +57,12 @@ pub enum FetchError {
     /// The response exceeds the size limit. The second field is its `Content-Type`.
     #[error("the response is larger than {0} KiB")]
     TooLarge(usize, Option<HeaderValue>),
+    /// The URL names a file that this node may not read.
+    #[error("only regular files in the node's `outgoing.metadata_dir` can be read")]
+    FileDenied,
+    /// A file cannot be read.
+    #[error("the file cannot be read: {0}")]
+    File(io::Error),
     /// The caller cancelled the request before any of it was sent.
     #[error("the request was cancelled before it was sent")]
     Cancelled,

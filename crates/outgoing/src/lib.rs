@@ -14,6 +14,7 @@ mod client;
 mod concurrency_limits;
 mod email;
 mod error;
+mod metadata_file;
 mod round_trip;
 mod tls;
 mod webhook;

@@ -14,10 +14,10 @@ use hyper_util::rt::TokioIo;
 use rustls::{ClientConfig, RootCertStore};
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
+use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
-use tokio_rustls::client::TlsStream;
 use url::Url;
 
 use crate::error::FetchError;
@@ -74,7 +74,7 @@ pub(crate) async fn connect(addresses: &[SocketAddr]) -> Result<TcpStream, io::E
 
 /// Sends a request and reads as much of the response as the caller wants.
 pub(crate) async fn send_request(
-    stream: TlsStream<TcpStream>,
+    stream: impl AsyncRead + AsyncWrite + Unpin,
     prepared: PreparedRequest<'_>,
 ) -> Result<OutgoingResponse, FetchError> {
     let PreparedRequest { method, url, headers, body, body_mode, is_success, .. } = prepared;

@@ -21,7 +21,7 @@ pub const MAX_MESSAGE_BYTES: usize = 256 * 1024;
 
 pub(crate) const REQUEST: &str = "SAMLRequest";
 pub(crate) const RESPONSE: &str = "SAMLResponse";
-const RELAY_STATE: &str = "RelayState";
+pub(crate) const RELAY_STATE: &str = "RelayState";
 
 /// The signature of a message in a query string.
 struct QuerySignature {
@@ -108,6 +108,13 @@ impl ReceivedMessage {
             .next()
             .map(Element::text)
             .unwrap_or_default()
+    }
+
+    /// Returns whether the message claims to be a successful sign-in for which no request was sent.
+    #[must_use]
+    pub fn is_unsolicited_sign_in(&self) -> bool {
+        let has_assertion = |name| self.root.children_named(ASSERTION, name).next().is_some();
+        self.in_response_to().is_empty() && ["Assertion", "EncryptedAssertion"].into_iter().any(has_assertion)
     }
 
     /// Returns the ID of the request that the message claims to respond to, or an empty string.

@@ -41,7 +41,11 @@ struct SamlKeyPair {
 }
 
 /// Woad's SAML key pairs. The first key signs; all of them are published and can decrypt.
-pub struct SamlKeyPairs(Vec<SamlKeyPair>);
+pub struct SamlKeyPairs {
+    pairs: Vec<SamlKeyPair>,
+    /// Whether the second key is being retired, so that it is no longer offered for encryption.
+    is_promoted: bool,
+}
 
 impl SamlKeyPair {
     fn new(key: &PrivateKeyDer<'_>, certificates: &[Vec<u8>]) -> Result<Self, KeyPairError> {
@@ -68,7 +72,27 @@ impl SamlKeyPairs {
         let keys: Result<Vec<_>, _> = PrivateKeyDer::pem_slice_iter(pem.as_bytes()).collect();
         let keys = keys.ok().filter(|keys| (1..=MAX_KEYS).contains(&keys.len())).ok_or(KeyPairError::WrongKeyCount)?;
         let certificates = certificate::parse_pem(pem);
-        keys.iter().map(|key| SamlKeyPair::new(key, &certificates)).collect::<Result<_, _>>().map(Self)
+        let pairs = keys.iter().map(|key| SamlKeyPair::new(key, &certificates)).collect::<Result<_, _>>()?;
+        Ok(Self { pairs, is_promoted: false })
+    }
+
+    /// Sets whether the second key is the previous one, rather than the next.
+    #[must_use]
+    pub fn with_promotion(self, is_promoted: bool) -> Self {
+        Self { is_promoted, ..self }
+    }
+
+    /// Encodes each key and its certificate in PEM.
+    ///
+    /// # Errors
+    /// When a key cannot be encoded.
+    pub fn to_pem_pairs(&self) -> Result<Vec<Zeroizing<String>>, KeyPairError> {
+        let encode = |pair: &SamlKeyPair| {
+            let pkcs8: Pkcs8V1Der<'_> = pair.signing_key.as_der().map_err(|_| KeyPairError::UnsupportedKey)?;
+            let key = certificate::encode_pem("PRIVATE KEY", pkcs8.as_ref());
+            Ok(Zeroizing::new([key.as_str(), &certificate::to_pem(&pair.certificate)].concat()))
+        };
+        self.pairs.iter().map(encode).collect()
     }
 
     /// Generates a key and a certificate for `name`, in the format that [`parse`](Self::parse) reads. This takes about
@@ -88,8 +112,13 @@ impl SamlKeyPairs {
         Ok(Zeroizing::new([Zeroizing::new(key.serialize_pem()).as_str(), &certificate.pem()].concat()))
     }
 
-    pub(crate) fn certificates(&self) -> impl Iterator<Item = &[u8]> {
-        self.0.iter().map(|pair| pair.certificate.as_slice())
+    /// Returns the certificates in DER, beginning with that of the signing key.
+    pub fn certificates(&self) -> impl Iterator<Item = &[u8]> {
+        self.pairs.iter().map(|pair| pair.certificate.as_slice())
+    }
+
+    pub(crate) fn encryption_certificates(&self) -> impl Iterator<Item = &[u8]> {
+        self.certificates().take(if self.is_promoted { 1 } else { MAX_KEYS })
     }
 
     /// Signs with RSA and SHA-256. If the library fails, the signature is empty and the receiver rejects it.
@@ -101,12 +130,12 @@ impl SamlKeyPairs {
                 .ok()
                 .map(|()| signature)
         };
-        self.0.first().and_then(sign).unwrap_or_default()
+        self.pairs.first().and_then(sign).unwrap_or_default()
     }
 
     /// Decrypts a key that was wrapped for one of these key pairs.
     pub(crate) fn unwrap_key(&self, algorithm: &'static OaepAlgorithm, wrapped: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
-        self.0.iter().find_map(|pair| {
+        self.pairs.iter().find_map(|pair| {
             let key = OaepPrivateDecryptingKey::new(pair.decryption_key.clone()).ok()?;
             let mut buffer = Zeroizing::new(vec![0; key.min_output_size()]);
             Some(Zeroizing::new(key.decrypt(algorithm, wrapped, &mut buffer, None).ok()?.to_vec()))

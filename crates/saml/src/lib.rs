@@ -9,8 +9,10 @@
 
 pub mod attribute;
 mod binding;
+pub mod category;
 pub mod certificate;
 mod encryption;
+mod entity_info;
 mod error;
 #[doc(hidden)]
 pub mod fuzz;
@@ -32,10 +34,11 @@ mod verify_assertion;
 mod xml;
 
 pub use binding::{MAX_MESSAGE_BYTES, ReceivedMessage};
+pub use entity_info::{Contact, EntityInfo, EntityLogo};
 pub use error::SamlError;
 pub use key_pair::{KeyPairError, SamlKeyPairs};
 pub use local_idp::{AssertionContent, FailureStatus, LocalIdp};
-pub use local_sp::{AuthnRequest, LocalSp};
+pub use local_sp::{AuthnRequest, EncodedRequest, LocalSp, SpRequirements};
 pub use logout::{LogoutRequest, SingleLogout};
 pub use name_id::NameId;
 pub use saml_idp::{SamlIdp, UnusableIdpError};

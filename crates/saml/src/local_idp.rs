@@ -3,16 +3,17 @@
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 
+use crate::entity_info::EntityInfo;
 use crate::error::SamlError;
 use crate::key_pair::SamlKeyPairs;
 use crate::logout::SingleLogout;
 use crate::name_id::NameId;
-use crate::namespaces::{ASSERTION, POST, PROTOCOL, REDIRECT};
+use crate::namespaces::{ASSERTION, POST, PROTOCOL, REDIRECT, SHIBBOLETH};
 use crate::role_descriptor::{self, build_key_descriptor, build_service};
 use crate::saml_sp::{SamlSp, VerifiedAuthnRequest};
 use crate::signature::sign_element;
 use crate::xml::ElementBuilder;
-use crate::{attribute, encryption, instant, message};
+use crate::{attribute, category, encryption, instant, message};
 
 /// How long an assertion is valid, in seconds.
 const ASSERTION_LIFETIME_SECS: u64 = 300;
@@ -74,15 +75,18 @@ fn build_attribute((name, values): &(String, Vec<String>)) -> ElementBuilder {
 }
 
 impl LocalIdp {
-    /// Renders the identity provider's metadata with the given display name.
+    /// Renders the identity provider's metadata. `scope` is the domain of its scoped attribute values.
     #[must_use]
-    pub fn render_metadata(&self, name: &str) -> String {
-        let ui_info = ElementBuilder::new("mdui:UIInfo")
-            .child(ElementBuilder::new("mdui:DisplayName").attribute("xml:lang", "en").text(name));
+    pub fn render_metadata(&self, info: &EntityInfo, scope: &str) -> String {
+        let scope = ElementBuilder::new("shibmd:Scope")
+            .attribute("xmlns:shibmd", SHIBBOLETH)
+            .attribute("regexp", "false")
+            .text(scope);
         let formats = [NameId::PERSISTENT, NameId::TRANSIENT, NameId::EMAIL];
         let role = ElementBuilder::new("md:IDPSSODescriptor")
             .attribute("protocolSupportEnumeration", PROTOCOL)
-            .child(ElementBuilder::new("md:Extensions").child(ui_info))
+            .attribute("errorURL", &info.error_url)
+            .child(ElementBuilder::new("md:Extensions").child(scope).child(info.build_ui_info()))
             .children(self.keys.certificates().map(|der| build_key_descriptor("signing", der)))
             .children(
                 [REDIRECT, POST].map(|binding| build_service("md:SingleLogoutService", binding, &self.logout_url)),
@@ -91,7 +95,13 @@ impl LocalIdp {
             .children(
                 [REDIRECT, POST].map(|binding| build_service("md:SingleSignOnService", binding, &self.sign_in_url)),
             );
-        role_descriptor::render_document(&self.entity_id, role)
+        let attribute_for = |uri: &str| match uri {
+            _ if category::is_certification(uri) => category::CERTIFICATION_ATTRIBUTE,
+            category::HIDE_FROM_DISCOVERY => category::MEMBERSHIP_ATTRIBUTE,
+            _ => category::SUPPORT_ATTRIBUTE,
+        };
+        let attributes: Vec<_> = info.categories.iter().map(|uri| (attribute_for(uri), uri.as_str())).collect();
+        role_descriptor::render_document(&self.entity_id, info, &attributes, role)
     }
 
     fn build_assertion(

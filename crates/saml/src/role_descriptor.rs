@@ -4,7 +4,8 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use url::Url;
 
-use crate::namespaces::{METADATA, PROTOCOL, SIGNATURE, UI};
+use crate::entity_info::{EntityInfo, build_entity_attributes};
+use crate::namespaces::{ASSERTION, ENTITY_ATTRIBUTES, METADATA, PROTOCOL, SIGNATURE, UI};
 use crate::xml::{Element, ElementBuilder};
 use crate::{certificate, encryption};
 
@@ -63,12 +64,22 @@ pub(crate) fn build_service(name: &'static str, binding: &str, url: &str) -> Ele
     ElementBuilder::new(name).attribute("Binding", binding).attribute("Location", url)
 }
 
-/// Renders the metadata of an entity with one role.
-pub(crate) fn render_document(entity_id: &str, role: ElementBuilder) -> String {
+/// Renders the metadata of an entity with one role. Each entity attribute is a name and one value.
+pub(crate) fn render_document(
+    entity_id: &str,
+    info: &EntityInfo,
+    attributes: &[(&str, &str)],
+    role: ElementBuilder,
+) -> String {
     let entity = ElementBuilder::new("md:EntityDescriptor")
         .attribute("xmlns:md", METADATA)
         .attribute("xmlns:ds", SIGNATURE)
         .attribute("xmlns:mdui", UI)
-        .attribute("entityID", entity_id);
-    format!("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n{}\n", entity.child(role))
+        .attribute("xmlns:mdattr", ENTITY_ATTRIBUTES)
+        .attribute("xmlns:saml", ASSERTION)
+        .attribute("entityID", entity_id)
+        .children(build_entity_attributes(attributes))
+        .child(role)
+        .children(info.build_operator());
+    format!("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n{entity}\n")
 }

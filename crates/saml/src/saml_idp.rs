@@ -5,19 +5,17 @@ use std::collections::BTreeMap;
 use regex::RegexBuilder;
 
 use crate::attribute::{self, Scoping};
+use crate::entity_info::Contact;
 use crate::error::{SamlError, sanitize};
-use crate::namespaces::{ASSERTION, ENTITY_ATTRIBUTES, METADATA, REDIRECT, SHIBBOLETH, UI, XML};
+use crate::namespaces::{ASSERTION, ENTITY_ATTRIBUTES, METADATA, POST, REDIRECT, REGISTRATION, SHIBBOLETH, UI, XML};
 use crate::role_descriptor::{self, MAX_CERTIFICATES, MAX_ENTITY_ID_BYTES, endpoint_url, read_certificates};
 use crate::xml::Element;
-use crate::{certificate, instant};
+use crate::{category, certificate, instant};
 
 /// The entity attributes whose values are treated as categories: the entity's own categories, those that it supports,
 /// and its certifications.
-const CATEGORY_ATTRIBUTES: [&str; 3] = [
-    "http://macedir.org/entity-category",
-    "http://macedir.org/entity-category-support",
-    "urn:oasis:names:tc:SAML:attribute:assurance-certification",
-];
+const CATEGORY_ATTRIBUTES: [&str; 3] =
+    [category::MEMBERSHIP_ATTRIBUTE, category::SUPPORT_ATTRIBUTE, category::CERTIFICATION_ATTRIBUTE];
 /// Maximum size of the data that is stored for one identity provider.
 const MAX_STORED_BYTES: usize = 64 * 1024;
 /// Maximum length of a domain name (RFC 1035 §2.3.4).
@@ -25,8 +23,8 @@ const MAX_DOMAIN_BYTES: usize = 253;
 /// Maximum size of a compiled scope pattern.
 const MAX_PATTERN_BYTES: usize = 256 * 1024;
 
-/// An external SAML identity provider, as described by its metadata. The endpoints are those for the HTTP-Redirect
-/// binding; missing ones are empty.
+/// An external SAML identity provider, as described by its metadata. Unless stated otherwise, the endpoints are
+/// those for the HTTP-Redirect binding. Missing values are empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SamlIdp {
     /// The `entityID`: the URI that identifies the provider.
@@ -49,6 +47,14 @@ pub struct SamlIdp {
     pub categories: Vec<String>,
     /// The expiry of this entity's metadata, not counting that of the enclosing document.
     pub valid_until: Option<u64>,
+    /// The single sign-on endpoint for the HTTP-POST binding.
+    pub post_sign_in_url: String,
+    /// The federation that registered the identity provider (`registrationAuthority`).
+    pub registrar: String,
+    /// The page for users whose sign-in failed.
+    pub error_url: String,
+    /// The contacts of the identity provider's operator.
+    pub contacts: Vec<Contact>,
 }
 
 /// The reason an identity provider cannot be used.
@@ -111,9 +117,10 @@ impl SamlIdp {
     }
 
     fn parse(entity: &Element, role: &Element, limit: Option<u64>) -> Result<Self, SamlError> {
-        let find_service = |name| {
-            role.children_named(METADATA, name).find(|service| service.attribute_or_empty("Binding") == REDIRECT)
+        let find_service = |name, binding| {
+            role.children_named(METADATA, name).find(|service| service.attribute_or_empty("Binding") == binding)
         };
+        let registration = find_extensions(entity, REGISTRATION, "RegistrationInfo").next();
         let ui_elements =
             |name| find_extensions(role, UI, "UIInfo").flat_map(move |info| info.children_named(UI, name));
         let mut names = names_by_language(ui_elements("DisplayName"));
@@ -136,9 +143,9 @@ impl SamlIdp {
             names,
             keywords: ui_elements("Keywords").map(Element::text).collect::<Vec<_>>().join(" "),
             certificates: read_certificates(role, "signing"),
-            sign_in_url: endpoint_url(find_service("SingleSignOnService"), "Location"),
-            logout_url: endpoint_url(find_service("SingleLogoutService"), "Location"),
-            logout_response_url: endpoint_url(find_service("SingleLogoutService"), "ResponseLocation"),
+            sign_in_url: endpoint_url(find_service("SingleSignOnService", REDIRECT), "Location"),
+            logout_url: endpoint_url(find_service("SingleLogoutService", REDIRECT), "Location"),
+            logout_response_url: endpoint_url(find_service("SingleLogoutService", REDIRECT), "ResponseLocation"),
             scopes: [entity, role]
                 .into_iter()
                 .flat_map(|parent| find_extensions(parent, SHIBBOLETH, "Scope"))
@@ -146,6 +153,12 @@ impl SamlIdp {
                 .collect(),
             categories: categories.map(Element::text).collect(),
             valid_until: expiries.into_iter().flatten().min(),
+            post_sign_in_url: endpoint_url(find_service("SingleSignOnService", POST), "Location"),
+            registrar: sanitize(
+                registration.map_or("", |info| info.attribute_or_empty("registrationAuthority").trim()),
+            ),
+            error_url: endpoint_url(Some(role), "errorURL"),
+            contacts: Contact::read_all(entity),
         })
     }
 
@@ -162,10 +175,16 @@ impl SamlIdp {
                 "none of its signing keys is RSA of at least 2048 bits, P-256 or P-384",
             ),
             (self.certificates.len() > MAX_CERTIFICATES, "it has more than 8 signing certificates"),
-            (self.sign_in_url.is_empty(), "it has no https sign-in endpoint for HTTP-Redirect"),
+            (self.any_sign_in_url().is_empty(), "it has no https sign-in endpoint for HTTP-Redirect or HTTP-POST"),
             (self.approximate_size() > MAX_STORED_BYTES, "its names, keys and scopes exceed 64 KiB"),
         ];
         checks.into_iter().find_map(|(applies, reason)| applies.then_some(reason))
+    }
+
+    /// Returns the single sign-on endpoint for HTTP-Redirect or, failing that, the one for HTTP-POST.
+    #[must_use]
+    pub fn any_sign_in_url(&self) -> &str {
+        if self.sign_in_url.is_empty() { &self.post_sign_in_url } else { &self.sign_in_url }
     }
 
     /// Returns the approximate number of bytes needed to store the identity provider.
@@ -174,6 +193,8 @@ impl SamlIdp {
         let single = [&self.entity_id, &self.keywords, &self.sign_in_url, &self.logout_url, &self.logout_response_url];
         let texts = single
             .into_iter()
+            .chain([&self.post_sign_in_url, &self.registrar, &self.error_url])
+            .chain(self.contacts.iter().flat_map(|contact| [&contact.kind, &contact.email]))
             .chain(self.names.keys())
             .chain(self.names.values())
             .chain(&self.scopes)

@@ -2,15 +2,17 @@
 
 use std::collections::BTreeMap;
 
+use prost::Message as _;
+
 use crate::binding::ReceivedMessage;
 use crate::error::SamlError;
 use crate::namespaces::{ASSERTION, METADATA, POST, PROTOCOL, REDIRECT, SOAP};
 use crate::role_descriptor::{self, MAX_CERTIFICATES, MAX_ENTITY_ID_BYTES, endpoint_url, read_certificates};
 use crate::xml::{self, Element, NamespaceScope};
-use crate::{encryption, instant};
+use crate::{certificate, encryption, instant};
 
-/// Maximum size of a service provider's metadata.
-const MAX_METADATA_BYTES: usize = 48 * 1024;
+/// Maximum size of the endpoints and certificates, which are read with every request for the client.
+const MAX_STORED_BYTES: usize = 48 * 1024;
 /// Maximum combined size of a request's ID and its context classes, because both are carried in URLs.
 const MAX_CARRIED_BYTES: usize = 512;
 /// How long a request is valid, in seconds.
@@ -75,18 +77,44 @@ pub struct VerifiedAuthnRequest {
     pub exact_context: bool,
 }
 
+fn is_entity_id(text: &str) -> bool {
+    (1..=MAX_ENTITY_ID_BYTES).contains(&text.len()) && !text.contains(char::is_control)
+}
+
 fn is_true(element: &Element, attribute: &str) -> bool {
     ["true", "1"].contains(&element.attribute_or_empty(attribute))
 }
 
 impl SamlSp {
+    /// Maximum size of a service provider's metadata.
+    pub const MAX_METADATA_BYTES: usize = 512 * 1024;
+
+    /// Describes a service provider that has no metadata. Returns `None` if the entity ID is invalid.
+    #[must_use]
+    pub fn from_endpoint(entity_id: &str, acs_url: &str) -> Option<Self> {
+        is_entity_id(entity_id).then(|| Self {
+            entity_id: entity_id.to_owned(),
+            acs_urls: [("0".to_owned(), acs_url.to_owned())].into(),
+            default_acs_url: acs_url.to_owned(),
+            ..Self::default()
+        })
+    }
+
+    /// Returns the time from which the service provider has no unexpired certificate for signing, or none for
+    /// encryption, in seconds since the Unix epoch.
+    #[must_use]
+    pub fn certificate_expiry(&self) -> Option<u64> {
+        let for_signing = certificate::latest_expiry(&self.certificates);
+        for_signing.into_iter().chain(certificate::expiry(&self.encryption_certificate)).min()
+    }
+
     /// Parses metadata supplied by an administrator. It is trusted, so no signature is required.
     ///
     /// # Errors
     /// When the metadata is invalid. The error describes what it must be.
     pub fn parse(metadata: &str) -> Result<Self, &'static str> {
-        if metadata.len() > MAX_METADATA_BYTES {
-            return Err("must be at most 48 KiB");
+        if metadata.len() > Self::MAX_METADATA_BYTES {
+            return Err("must be at most 512 KiB");
         }
         let text = metadata.trim_start_matches(['\u{feff}', ' ', '\t', '\r', '\n']);
         let root = xml::parse(text.as_bytes(), NamespaceScope::default())
@@ -122,10 +150,12 @@ impl SamlSp {
             soap_logout_url: endpoint_url(find_logout(SOAP), "Location"),
             name_id_format: name_id_format.unwrap_or_default(),
         };
-        if !(1..=MAX_ENTITY_ID_BYTES).contains(&sp.entity_id.len()) || sp.entity_id.contains(char::is_control) {
+        if !is_entity_id(&sp.entity_id) {
             Err("must have an entityID of at most 1024 bytes")
         } else if !(usize::from(sp.signs_requests)..=MAX_CERTIFICATES).contains(&sp.certificates.len()) {
             Err("must have at most 8 signing certificates, and at least one if requests are signed")
+        } else if sp.encoded_len() > MAX_STORED_BYTES {
+            Err("must have at most 48 KiB of endpoints and certificates")
         } else {
             Ok(sp)
         }

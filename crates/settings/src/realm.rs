@@ -139,6 +139,47 @@ macro_rules! realm_settings {
             #[stored(string, tag = "39", since = 2, limits = web_url, permission = Administer)]
             privacy_url: String = String::new(),
 
+            /// Name of the organisation that operates the service, for federation metadata; if empty, the realm's name.
+            #[shown(label = "operator name", option = "operator-name", value = Text("TEXT"))]
+            #[stored(string, tag = "96", since = 2, limits = single_line, permission = Administer)]
+            operator_name: String = String::new(),
+
+            /// Website of the organisation that operates the service, for federation metadata.
+            #[shown(label = "operator URL", option = "operator-url", value = Text("URL"))]
+            #[stored(string, tag = "97", since = 2, limits = web_url, permission = Administer)]
+            operator_url: String = String::new(),
+
+            /// An English sentence about the service, for federation metadata.
+            #[shown(label = "service description", option = "service-description", value = Text("TEXT"))]
+            #[stored(string, tag = "98", since = 2, limits = single_line, permission = Administer)]
+            service_description: String = String::new(),
+
+            /// URL of a public page about the service, for federation metadata.
+            #[shown(label = "information URL", option = "information-url", value = Text("URL"))]
+            #[stored(string, tag = "99", since = 2, limits = web_url, permission = Administer)]
+            information_url: String = String::new(),
+
+            /// Email address for technical matters, published in federation metadata.
+            #[shown(label = "technical contact", option = "technical-contact", value = Text("ADDRESS"))]
+            #[stored(string, tag = "100", since = 2, limits = email_address, permission = Administer)]
+            technical_contact: String = String::new(),
+
+            /// Email address for security incidents, published in federation metadata.
+            #[shown(label = "security contact", option = "security-contact", value = Text("ADDRESS"))]
+            #[stored(string, tag = "101", since = 2, limits = email_address, permission = Administer)]
+            security_contact: String = String::new(),
+
+            /// Email address for administrative matters, published in federation metadata.
+            #[shown(label = "administrative contact", option = "administrative-contact", value = Text("ADDRESS"))]
+            #[stored(string, tag = "102", since = 2, limits = email_address, permission = Administer)]
+            administrative_contact: String = String::new(),
+
+            /// Space-separated entity categories that the realm supports as a SAML identity provider: sirtfi, sirtfi2,
+            /// research-and-scholarship, code-of-conduct, or URIs.
+            #[shown(label = "SAML IdP categories", option = "saml-idp-categories", value = Text("CATEGORIES"))]
+            #[stored(string, tag = "103", since = 2, limits = entity_categories, permission = Administer)]
+            saml_idp_categories: String = String::new(),
+
             /// Colour of buttons and links on pages and in emails, such as #1f4e86. It is darkened or lightened where
             /// contrast requires it. An empty value unsets it.
             #[shown(label = "accent colour", option = "accent-colour", value = Text("COLOUR"))]

@@ -21,11 +21,19 @@ pub struct OutgoingConfig {
     /// PEM file with CAs to trust for these servers, in addition to this machine's CAs.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub authorities: Option<PathBuf>,
+    /// Directory from which identity sources may read signed SAML metadata, by a `file:` URL. Every node needs the
+    /// same files. Default: no file can be read.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub metadata_dir: Option<PathBuf>,
 }
 
 impl OutgoingConfig {
     pub(super) fn check(&self, report: &mut ConfigReport) {
         const KEY: &str = "outgoing.authorities";
+        if let Some(dir) = self.metadata_dir.as_ref().filter(|dir| !dir.is_absolute() || !dir.is_dir()) {
+            report
+                .error("outgoing.metadata_dir", format!("{}: must be the absolute path of a directory", dir.display()));
+        }
         let Some(path) = &self.authorities else { return };
         let Some(pem) = report.read_file(KEY, path) else { return };
         match CertificateDer::pem_slice_iter(&pem).collect::<Result<Vec<_>, _>>() {

@@ -16,6 +16,7 @@ pub struct JobMetrics {
     pub(super) expiries_awaiting_approval: IntGauge,
     pub(super) reviews_held: IntGauge,
     pub(super) source_warnings: IntGauge,
+    pub(super) saml_warnings: IntGauge,
     pub(super) outbox: OutboxMetrics,
 }
 
@@ -55,6 +56,11 @@ impl JobMetrics {
             "Identity source warnings: secrets, keys and certificates that expire within 30 days, and \
              synchronisations that failed or await approval; counted by the leader, 0 elsewhere.",
         )?;
+        let saml_warnings = IntGauge::new(
+            "woad_saml_warnings",
+            "SAML applications whose certificates expire within 30 days or whose metadata cannot be refreshed, and \
+             realms whose identity provider certificate expires as soon; counted by the leader, 0 elsewhere.",
+        )?;
         Ok(Self {
             steps,
             backpressure: BackpressureTracker::new(JOBS.iter().map(|job| job.name))?,
@@ -63,6 +69,7 @@ impl JobMetrics {
             expiries_awaiting_approval,
             reviews_held,
             source_warnings,
+            saml_warnings,
             outbox: OutboxMetrics::new()?,
         })
     }
@@ -70,7 +77,7 @@ impl JobMetrics {
     /// Returns the collectors to register.
     #[must_use]
     pub fn collectors(&self) -> Vec<Box<dyn Collector>> {
-        let job_collectors: [Box<dyn Collector>; 7] = [
+        let job_collectors: [Box<dyn Collector>; 8] = [
             Box::new(self.steps.clone()),
             Box::new(self.backpressure.gauge.clone()),
             Box::new(self.pending_deletions.clone()),
@@ -78,6 +85,7 @@ impl JobMetrics {
             Box::new(self.expiries_awaiting_approval.clone()),
             Box::new(self.reviews_held.clone()),
             Box::new(self.source_warnings.clone()),
+            Box::new(self.saml_warnings.clone()),
         ];
         job_collectors.into_iter().chain(self.outbox.collectors()).collect()
     }
@@ -94,6 +102,7 @@ impl JobMetrics {
         self.expiries_awaiting_approval.set(0);
         self.reviews_held.set(0);
         self.source_warnings.set(0);
+        self.saml_warnings.set(0);
         self.outbox.reset_counts();
     }
 

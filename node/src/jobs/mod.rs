@@ -28,6 +28,7 @@ mod realm_steps;
 mod restore_drill;
 mod role_policy_subscription_cleanup;
 mod runner;
+mod saml_clients;
 mod scheduled_events;
 mod subscriptions;
 mod unused_clients;
@@ -70,6 +71,7 @@ const JOBS: &[JobDefinition] = &[
     declare::<account_lifecycle::LifecycleJob>(),
     declare::<queue_backchannel_logouts::LogoutJob>(),
     declare::<ldap_and_saml_metadata_sync::SourceSyncJob>(),
+    declare::<saml_clients::SamlClientJob>(),
     declare::<subscriptions::SubscriptionJob>(),
     declare::<access_reviews::AccessReviewJob>(),
     declare::<role_policy_subscription_cleanup::CleanupJob>(),

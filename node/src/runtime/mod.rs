@@ -113,7 +113,8 @@ pub async fn run(config: Config, opener: Arc<dyn StoreOpener>, controls: NodeCon
     let plan =
         ResourcePlan::from_limits(&config.limits, resources::raise_open_file_limit()?, resources::memory_limit());
     tracing::info!(?plan, "resource limits of this machine");
-    let outgoing = OutgoingClient::new(allowed.clone(), config.outgoing.authorities.clone());
+    let outgoing = OutgoingClient::new(allowed.clone(), config.outgoing.authorities.clone())
+        .with_metadata_dir(config.outgoing.metadata_dir.clone());
     let outgoing_client = Arc::new(outgoing.with_delivery_connections(plan.delivery_connections));
     let smtp = config.mail.build_server(&allowed, config.outgoing.authorities.clone());
     let smtp = smtp.map_err(|(key, reason)| RunError::File { key, reason })?;

@@ -23,6 +23,10 @@ const EXEMPT_EVENTS: &[(&[&str], &str)] = &[
         "it belongs to the cluster's audit log, not to a realm's",
     ),
     (&["refused"], "the HTTP layer counts rejected requests"),
+    (
+        &["federation_key.add", "federation_key.promote", "federation_key.retire"],
+        "no session or token depends on these keys",
+    ),
     (&["idm.ambiguous"], "it needs a signed response from a SAML identity provider"),
 ];
 

@@ -4,7 +4,10 @@ use std::sync::OnceLock;
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use woad_saml::{AssertionContent, LocalIdp, LocalSp, NameId, SamlKeyPairs, VerifiedAuthnRequest, certificate};
+use woad_saml::{
+    AssertionContent, Contact, EntityInfo, LocalIdp, LocalSp, NameId, SamlKeyPairs, VerifiedAuthnRequest, category,
+    certificate,
+};
 
 use crate::fixture::RS256;
 
@@ -45,6 +48,16 @@ pub(crate) fn local_idp() -> &'static LocalIdp {
             keys: SamlKeyPairs::parse(&pem).unwrap(),
         }
     })
+}
+
+pub(crate) fn entity_info() -> EntityInfo {
+    EntityInfo {
+        display_name: "Example".to_owned(),
+        error_url: "https://idp.example/help".to_owned(),
+        contacts: vec![Contact { kind: Contact::SECURITY.to_owned(), email: "cert@idp.example".to_owned() }],
+        categories: vec![category::SIRTFI.to_owned()],
+        ..EntityInfo::default()
+    }
 }
 
 pub(crate) fn local_sp() -> LocalSp<'static> {

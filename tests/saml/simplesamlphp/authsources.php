@@ -6,6 +6,7 @@ $config = [
         'mira:' . getenv('PASSWORD') => [
             'uid' => ['mira'],
             'eduPersonPrincipalName' => ['mira@lab.example'],
+            'mail' => ['mira@lab.example'],
             'givenName' => ['Mira'],
             'sn' => ['Müller'],
             'isMemberOf' => ['atlas', 'cms'],

@@ -194,15 +194,37 @@ impl Fixture {
         Ok(page_contains(&self.log_in(&mut self.browser(), name, password).await?, "Your password has expired"))
     }
 
+    fn prepare_woadctl(&self, input: &str) -> Result<impl FnOnce() -> Result<String> + Send + use<>> {
+        let program = find_program("woadctl")?.to_string_lossy().into_owned();
+        let socket = self.cluster.nodes[self.node_index].data_dir().join("woad.sock");
+        let arguments: Vec<String> =
+            ["--socket", &socket.to_string_lossy()].into_iter().chain(input.split(' ')).map(str::to_owned).collect();
+        Ok(move || tools::run(&program, &arguments))
+    }
+
     /// Runs `woadctl` with the given space-separated arguments.
     pub(crate) fn woadctl(&self, input: &str) -> Result<String> {
-        let program = find_program("woadctl")?;
-        let socket = self.cluster.nodes[self.node_index].data_dir().join("woad.sock");
-        let socket = socket.to_string_lossy();
-        tools::run(
-            &program.to_string_lossy(),
-            &["--socket", &socket].into_iter().chain(input.split(' ')).collect::<Vec<_>>(),
-        )
+        self.prepare_woadctl(input)?()
+    }
+
+    /// Like [`Self::woadctl`], without blocking the test's other futures.
+    pub(crate) async fn spawn_woadctl(&self, input: &str) -> Result<String> {
+        tokio::task::spawn_blocking(self.prepare_woadctl(input)?).await?
+    }
+
+    /// Runs `woadctl` and checks that it fails with this text in its output.
+    pub(crate) fn assert_woadctl_fails(&self, input: &str, expected: &str) -> Result<()> {
+        let result = self.woadctl(input);
+        anyhow::ensure!(
+            result.as_ref().is_err_and(|error| error.to_string().contains(expected)),
+            "{input}: {result:?}"
+        );
+        Ok(())
+    }
+
+    /// Returns the body of a public page.
+    pub(crate) async fn fetch_text(&self, path: &str) -> Result<String> {
+        Ok(self.browser().fetch(http::Method::GET, path, None).await?.expect_status(200)?.body)
     }
 
     pub(crate) fn browser(&self) -> Browser {

@@ -87,3 +87,11 @@ impl FederationFixture {
         Ok(lines.filter_map(|line| line.rsplit(' ').next()?.parse::<u64>().ok()).sum())
     }
 }
+
+/// Starts a single node with a federation of the IdPs 3 and 4.
+pub(crate) async fn start(settings: Value) -> Result<FederationFixture> {
+    let federation = FederationFixture::new(1).await?;
+    let url = federation.server.put("/all", federation.build_metadata(&federation.signer, 3..5, DAY)?);
+    federation.create_source(&merge(&json!({ "metadata_urls": url }), &settings)).await?;
+    Ok(federation)
+}

@@ -32,11 +32,9 @@ async fn response_is_accepted_once_per_cluster_and_only_in_the_requesting_browse
         ensure!(!is_signed_in(&mut other).await?);
     }
     assert_rejected(&browser.submit(&build_form("/saml/SSO", "SAMLResponse", "<a")).await?, 400, "invalid XML")?;
-    assert_rejected(
-        &browser.submit(&build_signed_form(&key, &SamlResponseBuilder::new(0, "", "", ""))?).await?,
-        403,
-        "not a response to any of our requests",
-    )?;
+    let mut unasked = fixture.browser();
+    let restart = unasked.submit(&build_signed_form(&key, &SamlResponseBuilder::new(0, "", "", ""))?).await?;
+    ensure!(restart.redirect_url()?.contains("SAMLRequest=") && !is_signed_in(&mut unasked).await?);
 
     let (mut waiting, content) = start_login(&fixture, 0).await?;
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;

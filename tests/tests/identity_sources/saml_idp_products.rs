@@ -28,10 +28,7 @@ async fn publish_federation_metadata(
     signer: &SamlKey,
     provider: &IdpServer,
 ) -> Result<String> {
-    let trusted = [reqwest::Certificate::from_pem(fixture.ca.pem().as_bytes())?];
-    let client = reqwest::Client::builder().tls_certs_only(trusted).no_proxy().build()?;
-    let metadata = client.get(provider.metadata_url()).send().await?.error_for_status()?.text().await?;
-    let metadata = metadata.split_once("?>").map_or(metadata.as_str(), |(_, rest)| rest).to_owned();
+    let metadata = provider.fetch_descriptor(&fixture.ca).await?;
     let others = (0..30).map(|number| saml::entity_descriptor(number, &[signer], &[]));
     Ok(server.put("/all", saml::federation_metadata(signer, others.chain([metadata]), 86_400)?))
 }

@@ -72,6 +72,14 @@ impl IdpServer {
         }
     }
 
+    /// Fetches the IdP's `EntityDescriptor`, for a federation's metadata.
+    pub(crate) async fn fetch_descriptor(&self, ca: &TestCa) -> Result<String> {
+        let trusted = [reqwest::Certificate::from_pem(ca.pem().as_bytes())?];
+        let client = reqwest::Client::builder().tls_certs_only(trusted).no_proxy().build()?;
+        let metadata = client.get(self.metadata_url()).send().await?.error_for_status()?.text().await?;
+        Ok(metadata.split_once("?>").map_or(metadata.as_str(), |(_, rest)| rest).to_owned())
+    }
+
     /// Starts or restarts the IdP with a new key.
     pub(crate) async fn start_with_new_key(&mut self) -> Result<()> {
         if let Some(mut child) = self.child.take() {

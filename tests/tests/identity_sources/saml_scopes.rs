@@ -5,17 +5,9 @@ use serde_json::{Value, json};
 use woad_tests::saml::{self, entity_id};
 use woad_tests::{TestUser, skip_test};
 
-use crate::fixture::{merge, page_contains};
+use crate::fixture::page_contains;
 use crate::mock_saml_idp::{EPPN, SUBJECT_ID, log_in_at_idp, sign_in, sub_claim};
-use crate::saml_federation_fixture::{DAY, FederationFixture};
-
-/// Starts a federation with the IdPs 3 and 4.
-async fn start(settings: Value) -> Result<FederationFixture> {
-    let federation = FederationFixture::new(1).await?;
-    let url = federation.server.put("/all", federation.build_metadata(&federation.signer, 3..5, DAY)?);
-    federation.create_source(&merge(&json!({ "metadata_urls": url }), &settings)).await?;
-    Ok(federation)
-}
+use crate::saml_federation_fixture::{FederationFixture, start};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn idp_cannot_claim_the_home_organisation_of_another() -> Result<()> {

@@ -78,7 +78,7 @@ fn metadata_is_read_as_other_tools_sign_and_nest_it() -> Result<()> {
         let expected = [
             &saml::entity_id(0),
             "its validUntil has passed",
-            "it has no https sign-in endpoint for HTTP-Redirect",
+            "it has no https sign-in endpoint for HTTP-Redirect or HTTP-POST",
             "it has no signing certificate",
         ];
         ensure!(read_entities(&signed)? == expected, "{:?}", read_entities(&signed));

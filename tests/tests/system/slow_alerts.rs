@@ -19,7 +19,7 @@ use crate::monitoring::schedule_backups;
 use crate::prometheus::{Prometheus, RuleTiming, TIMEOUT};
 
 /// The alerts that this test triggers.
-pub(crate) const TRIGGERED_ALERTS: [&str; 18] = [
+pub(crate) const TRIGGERED_ALERTS: [&str; 19] = [
     "WoadBackupOld",
     "WoadCertificateEnds",
     "WoadClockWrong",
@@ -28,6 +28,7 @@ pub(crate) const TRIGGERED_ALERTS: [&str; 18] = [
     "WoadDiskShort",
     "WoadEndsWait",
     "WoadIdentityManagerNeedsAttention",
+    "WoadSamlNeedsAttention",
     "WoadJobHeld",
     "WoadMailStuck",
     "WoadMemberBehind",
@@ -181,6 +182,10 @@ impl Fixture {
         let sources_path = format!("/v1/realms/{}/identity-managers", self.realm.id);
         let keyless = json!({ "id": "hr", "preset": "scim" });
         self.cluster.node(0)?.admin.post(&sources_path, &keyless).await?.expect_status(201)?;
+        let expired_key =
+            json!({ "pem": woad_tests::saml::SamlKey::generate(&rcgen::PKCS_RSA_SHA256, 2020)?.combined_pem() });
+        let keys_path = format!("/v1/realms/{}/federation/keys/saml-idp", self.realm.id);
+        self.cluster.node(0)?.admin.post(&keys_path, &expired_key).await?.expect_status(200)?;
         let target = self.dir.path().join("backups");
         let unmounted = self.dir.path().join("away");
         schedule_backups(&self.cluster, &target).await?;
@@ -234,7 +239,13 @@ impl Fixture {
         }
         self.prometheus
             .wait_for_alerts(
-                &["WoadMailStuck", "WoadEndsWait", "WoadIdentityManagerNeedsAttention", "WoadReviewHeld"],
+                &[
+                    "WoadMailStuck",
+                    "WoadEndsWait",
+                    "WoadIdentityManagerNeedsAttention",
+                    "WoadSamlNeedsAttention",
+                    "WoadReviewHeld",
+                ],
                 2 * TIMEOUT,
             )
             .await

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{AbortError, EvaluatedTx, Read, Revision, SealedValue, Tx, TxDecision, View};
+use raft_store_core::{AbortError, EvaluatedTx, Read, Revision, SealedValue, Table as _, Tx, TxDecision, View};
 use serde_json::{Map, Value, json};
 use woad_identity::access::{self, Permission};
+use woad_identity::protocols::federation_key::{FederationEntity, KeyRing, SamlSpKeys};
 use woad_identity::references::ReferenceTarget;
 use woad_identity::users::identity_source::{IdentitySource, IdentitySources, ScimKeys, ScimKeysOfSource, SyncStates};
 use woad_identity::{Caller, ClassifiedError, ErrorClass, RealmId, SourceId, TxResult, unchecked};
@@ -13,6 +14,7 @@ use zeroize::Zeroizing;
 
 use crate::directory_groups;
 use crate::setting_error::InvalidSettingError;
+use crate::setting_value::normalise_value;
 use crate::source::SourceConfig;
 use crate::validate;
 
@@ -46,6 +48,19 @@ pub struct SourceChange {
 }
 
 impl SourceChange {
+    /// Returns whether this change sets `saml_key` to its stored value, although a rollover has replaced that key.
+    ///
+    /// # Errors
+    /// When storage fails, or this node is sealed.
+    pub fn repeats_replaced_key(&self, read: &impl Read, realm: &RealmId, id: &SourceId) -> Result<bool, AbortError> {
+        let setting = source_setting::SAML_KEY;
+        let Some(Some(pem)) = self.values.get(setting.name) else { return Ok(false) };
+        let is_stored = |old: SourceConfig| old.secret(setting).trim_end() == pem.trim_end();
+        Ok(SourceConfig::load(read, realm, id)?.is_some_and(is_stored)
+            && KeyRing::load(read, realm, &FederationEntity::SamlSp(id.clone()))?
+                .is_some_and(|ring| !ring.is_active(pem)))
+    }
+
     /// Returns whether this change creates a SAML source without a key, so that one must be generated first.
     #[must_use]
     pub fn needs_saml_key(&self) -> bool {
@@ -177,11 +192,10 @@ fn validate_change(
     let document = Some(new.text(source_setting::METADATA))
         .filter(|metadata| !metadata.is_empty() && change.values.contains_key(source_setting::METADATA.name));
     let error = error.or_else(|| crate::saml_sp::validate_metadata(document?, read.now().0 / 1000).err());
-    let error = error.or_else(|| validate::validate_source(&new, &sources).err()).or(validate::find_missing_group(
-        read,
-        &new,
-        old.as_ref(),
-    )?);
+    let error = error.or_else(|| validate::validate_source(&new, &sources).err());
+    let error = error
+        .or_else(|| crate::saml_sp::validate_level(&new, read.level()).err())
+        .or(validate::find_missing_group(read, &new, old.as_ref())?);
     Ok(error.map_or(Ok(new), |error| Err(error.into())))
 }
 
@@ -207,7 +221,7 @@ fn apply_change(mut source: SourceConfig, change: &SourceChange) -> Result<Sourc
         let setting = SETTINGS.iter().find(|setting| setting.name == name && source.has_setting(setting));
         let setting =
             setting.ok_or_else(|| SourceChangeError::UnknownSetting(woad_identity::text::to_single_line(name, 64)))?;
-        let value = value.as_ref().map(|value| validate::normalise_value(setting, value)).transpose()?;
+        let value = value.as_ref().map(|value| normalise_value(setting, value)).transpose()?;
         let value = value.filter(|value| value.as_str() != setting.default);
         match (value, setting.value_type) {
             (Some(secret), SettingType::Secret) => drop(source.secrets.insert(name.clone(), secret)),
@@ -237,6 +251,10 @@ fn validate_against_stored(
                 format!("must be entered again because {} changes", destination.name),
             )));
         }
+    }
+    if change.repeats_replaced_key(view, &old.realm, &old.id)? {
+        let reason = "a rollover has replaced this key; to return to it, use woadctl federation key add --key-file";
+        return Ok(Some(InvalidSettingError::new(source_setting::SAML_KEY, reason)));
     }
     if has_changed(source_setting::FEDERATION) {
         return Ok(Some(InvalidSettingError::new(
@@ -304,7 +322,13 @@ pub fn save(
         accepts_scim: new.is_on(source_setting::SCIM) && new.is_on(source_setting::ENABLED),
     };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-    let _ = tx.put::<IdentitySources>(key, row)?;
+    let _ = tx.put::<IdentitySources>(key.clone(), row)?;
+    if old.is_none() {
+        // A restore may have kept the keys of an earlier source with this ID.
+        delete_rollover_keys(tx, &key)?;
+    } else if changes.contains_key(source_setting::SAML_KEY.name) {
+        KeyRing::reset_to_setting(tx, realm, id)?;
+    }
     let event = if old.is_some() { "idm.update" } else { "idm.create" };
     unchecked::record_event(
         tx,
@@ -314,6 +338,14 @@ pub fn save(
         json!({ "kind": new.kind.name(), "values": changes }),
     )?;
     Ok(TxDecision::Commit(Ok(())))
+}
+
+/// Deletes the keys that have replaced the source's `saml_key`.
+fn delete_rollover_keys(tx: &mut Tx<'_>, key: &(RealmId, SourceId)) -> Result<(), AbortError> {
+    if tx.level() >= SamlSpKeys::SINCE {
+        tx.delete::<SamlSpKeys>(key)?;
+    }
+    Ok(())
 }
 
 /// Returns the changed settings with their new values. For secrets, certificates and metadata it reports only whether a
@@ -357,6 +389,7 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &SourceId, caller: &Caller) 
         tx.delete::<ScimKeys>(&scim_key.key)?;
     }
     tx.delete::<SyncStates>(&key)?;
+    delete_rollover_keys(tx, &key)?;
     tx.delete::<IdentitySources>(&key)?;
     unchecked::references::remove_references(tx, realm, &ReferenceTarget::IdentitySource(id.to_string()), caller)?;
     unchecked::record_event(tx, &write_access, "idm.delete", id.as_str(), Value::Null)?;

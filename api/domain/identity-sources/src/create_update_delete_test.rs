@@ -7,13 +7,13 @@ use woad_identity::realms::realm;
 use woad_settings::source_setting::{self, PRESETS, SETTINGS, SettingType};
 
 use crate::testing::{Fixture, LDAP_SETTINGS, OIDC_SETTINGS, source_id, vo};
-use crate::{SourceChangeError, SourceWarning, delete, find_source_view, list_warnings, validate};
+use crate::{SourceChangeError, SourceWarning, delete, find_source_view, list_warnings, setting_value};
 
 #[test]
 fn defaults_and_presets_are_normalised() {
     let defaults = SETTINGS.iter().map(|setting| (*setting, setting.default));
     for (setting, value) in defaults.chain(PRESETS.iter().flat_map(|preset| preset.values.iter().copied())) {
-        assert_eq!(validate::normalise_value(setting, value).unwrap().as_str(), value, "{}", setting.name);
+        assert_eq!(setting_value::normalise_value(setting, value).unwrap().as_str(), value, "{}", setting.name);
     }
     for preset in PRESETS {
         let settings = preset.prompts.iter().copied().chain(preset.values.iter().map(|(setting, _)| *setting));
@@ -65,7 +65,7 @@ fn equivalent_values_are_normalised_to_one_form() {
         (source_setting::GROUP_MAP, "a=b\r\n\r\n c=d \r\n", "a=b\nc=d"),
         (source_setting::BIND_PASSWORD, " pass word \r\n", " pass word "),
     ] {
-        assert_eq!(validate::normalise_value(setting, input).unwrap().as_str(), normalised);
+        assert_eq!(setting_value::normalise_value(setting, input).unwrap().as_str(), normalised);
     }
 }
 

@@ -255,6 +255,12 @@ impl UserMapping {
         names
     }
 
+    /// Returns the names of the claims for the email address and for the admission rule.
+    pub(crate) fn essential_names(&self) -> impl Iterator<Item = &str> {
+        let email = self.profile.iter().filter(|(field, _)| *field == MappableField::Email);
+        email.map(|(_, from)| from.as_str()).chain(self.rule.iter().flat_map(AdmissionRule::referenced_names))
+    }
+
     /// Returns the names of the claims on which a user's identity or access depends.
     #[must_use]
     pub fn access_claim_names(&self) -> BTreeSet<&str> {

@@ -42,6 +42,12 @@ impl SourceConfig {
         Ok(self)
     }
 
+    /// Returns whether the provider authenticates Woad through an OpenID Federation.
+    #[must_use]
+    pub fn is_federated(&self) -> bool {
+        self.kind.is_oauth() && self.text(source_setting::CLIENT_AUTH) == "federation"
+    }
+
     /// Creates the source from its record, without its secrets.
     pub(crate) fn from_stored(stored: &StoredRecord<IdentitySources>) -> Result<Self, AbortError> {
         let kind = SourceKind::ALL.into_iter().find(|kind| kind.name() == stored.row.kind);

@@ -3,12 +3,14 @@
 use raft_store_core::{AbortError, DAY_MS, Read};
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_identity::protocols::federation_key::{FederationEntity, KeyRing};
 use woad_identity::users::identity_source::MetadataFeed;
+use woad_saml::certificate;
 use woad_settings::source_setting::{self, SourceKind};
 
 use crate::saml_sp::{feeds, idps};
+use crate::setting_value::{latest_certificate_expiry, parse_end_of_day};
 use crate::source::SourceConfig;
-use crate::validate::{latest_certificate_expiry, parse_end_of_day};
 use crate::{scim_keys, sync_runs};
 
 /// How long before an expiry the warning appears.
@@ -62,13 +64,36 @@ pub enum SourceWarning {
         /// The time of the last such sign-in, in ms.
         at_ms: u64,
     },
+    /// A user signed in with a SAML identifier that another account has in another spelling.
+    DuplicateIdentifier {
+        /// The time of the last such sign-in, in ms.
+        at_ms: u64,
+    },
+    /// The certificate of Woad's own SAML key expires soon or has expired.
+    OwnCertificateExpires {
+        /// The expiry time, in ms.
+        expires_ms: u64,
+    },
+    /// The last certificate that may sign one of the SAML feeds expires soon or has expired.
+    SignerCertificateExpires {
+        /// The expiry time, in ms.
+        expires_ms: u64,
+    },
+    /// A setting names a SAML identity provider that is not in the metadata.
+    UnknownIdp {
+        /// The name of the setting.
+        setting: &'static str,
+        /// The number of the line, from 1.
+        line: usize,
+    },
 }
 
 impl SourceWarning {
-    /// Returns whether the warning raises an alert. One that any visitor can cause does not.
+    /// Returns whether the warning raises an alert. One that a visitor or a federation can cause, and that locks no
+    /// existing user out, does not.
     #[must_use]
     pub const fn is_alerting(self) -> bool {
-        !matches!(self, Self::EmailConflict { .. })
+        !matches!(self, Self::EmailConflict { .. } | Self::DuplicateIdentifier { .. } | Self::UnknownIdp { .. })
     }
 }
 
@@ -83,7 +108,7 @@ pub fn list_warnings(read: &impl Read, source: &SourceConfig) -> Result<Vec<Sour
     let state = sync_runs::load_state(read, source)?;
     let keys = scim_keys::list(read, source)?;
     let expires_soon = |expires_ms: &u64| *expires_ms != 0 && *expires_ms <= read.now().0 + EXPIRY_WARNING_MS;
-    let pinned = idps::parse_pinned(source).and_then(|idp| woad_saml::certificate::latest_expiry(&idp.certificates));
+    let pinned = idps::parse_pinned(source).and_then(|idp| certificate::latest_expiry(&idp.certificates));
     let certificates = [
         latest_certificate_expiry(source.text(source_setting::CERTIFICATE)),
         pinned.map(|expiry| expiry * 1000),
@@ -116,6 +141,27 @@ pub fn list_warnings(read: &impl Read, source: &SourceConfig) -> Result<Vec<Sour
         (source.text(source_setting::EQUAL_ADDRESSES) == "refuse"
             && read.now().0 < state.email_conflict_ms + CONFLICT_WARNING_MS)
             .then_some(SourceWarning::EmailConflict { at_ms: state.email_conflict_ms }),
+    ];
+    let saml_warnings = if source.kind == SourceKind::Saml { list_saml_warnings(read, source)? } else { Vec::new() };
+    Ok(warnings.into_iter().flatten().chain(saml_warnings).collect())
+}
+
+fn list_saml_warnings(read: &impl Read, source: &SourceConfig) -> Result<Vec<SourceWarning>, AbortError> {
+    let now_ms = read.now().0;
+    let expires_soon = |expires_ms: &u64| *expires_ms <= now_ms + EXPIRY_WARNING_MS;
+    let own_expiry = KeyRing::load_expiry(read, &source.realm, &FederationEntity::SamlSp(source.id.clone()))?;
+    let all_signers = certificate::parse_pem(source.text(source_setting::METADATA_CERTIFICATES));
+    let signers = feeds::parse_settings(source).unwrap_or_default().into_iter().map(|feed| feed.certificates);
+    let signer_expiry = signers.chain([all_signers]).filter_map(|signers| certificate::latest_expiry(&signers)).min();
+    let at_ms = sync_runs::load_state(read, source)?.duplicate_identifier_ms;
+    let warnings = [
+        own_expiry.filter(expires_soon).map(|expires_ms| SourceWarning::OwnCertificateExpires { expires_ms }),
+        signer_expiry
+            .map(|seconds| seconds * 1000)
+            .filter(expires_soon)
+            .map(|expires_ms| SourceWarning::SignerCertificateExpires { expires_ms }),
+        (at_ms != 0 && now_ms < at_ms + CONFLICT_WARNING_MS).then_some(SourceWarning::DuplicateIdentifier { at_ms }),
+        idps::find_unknown_entry(read, source)?.map(|(setting, line)| SourceWarning::UnknownIdp { setting, line }),
     ];
     Ok(warnings.into_iter().flatten().collect())
 }

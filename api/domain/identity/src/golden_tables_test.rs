@@ -12,7 +12,7 @@ use crate::golden::{compare, hex};
 use crate::ids::{GroupId, InvitationId, MessageId, UserId};
 use crate::lifecycle::{client_use, deletion_request, import_ledger, invitation};
 use crate::opaque_token::TokenHash;
-use crate::protocols::{openid_federation, saml_idp};
+use crate::protocols::federation_key;
 use crate::realms::applied_config;
 use crate::restore;
 use crate::testing::{id, vo};
@@ -75,8 +75,8 @@ fn tables_of_login_and_lifecycle() {
     record!(lines, import_ledger::Imports, (vo(), [3; 16]), { imported_at_ms: 1, masked_id: vec![2], suspended: true });
     record!(lines, session::SamlNameIds, (vo(), [3; 32], USER), { expires_ms: 1 });
     record!(lines, client::saml::SamlEntities, (vo(), [3; 32]), { client: text("c") });
-    record!(lines, saml_idp::SamlKeys, vo(), { sealed_pem: vec![1] });
-    record!(lines, openid_federation::FederationKeys, vo(), { sealed_key: vec![1] });
+    record!(lines, federation_key::SamlKeys, vo(), { sealed_active: vec![1], ..Default::default() });
+    record!(lines, federation_key::FederationKeys, vo(), { sealed_active: vec![1], ..Default::default() });
     record!(lines, token::ErasedSubjects, (vo(), USER), { expires_ms: 1 });
     compare("tables-sign-in.txt", &lines);
 }
@@ -327,4 +327,30 @@ fn federations() {
         feeds: vec![MetadataFeed { first_loaded_ms: 5, ..Default::default() }], ..Default::default()
     });
     compare("tables-federations.txt", &lines);
+}
+
+#[test]
+fn encoding_of_key_rollovers_and_saml_maintenance_is_stable() {
+    use crate::protocols::federation_key::SamlSpKeys;
+    use crate::users::identity_source::{SamlIdps, SamlRejection, SamlRejections, SyncStates};
+
+    let mut lines = String::new();
+    let source = || crate::SourceId::parse("s").unwrap();
+    let client_key = || (vo(), crate::ClientId::parse("c").unwrap());
+    record!(lines, SamlSpKeys, (vo(), source()), {
+        sealed_active: vec![1], sealed_standby: vec![2], is_promoted: true, changed_ms: 4
+    });
+    let rejection = SamlRejection { source: "s".into(), idp: "i".into(), reason: "r".into(), count: 4, last_ms: 5 };
+    record!(lines, SamlRejections, vo(), { rejections: vec![rejection] });
+    record!(lines, client::saml_maintenance::SamlClientProblems, client_key(), {
+        refresh_error: "e".into(), certificate_expires_ms: Some(2)
+    });
+    let saml = client::SamlSettings { metadata_url: "u".into(), is_manual: true, ..Default::default() };
+    record!(lines, client::Clients, client_key(), { saml: Some(Box::new(saml)), ..Default::default() });
+    record!(lines, SamlIdps, (vo(), source(), [1; 32], [2; 32]), {
+        post_sign_in_url: "p".into(), registrar: "r".into(), error_url: "e".into(), fetched_ms: 15,
+        contacts: vec![woad_saml::Contact { kind: "k".into(), email: "m".into() }], ..Default::default()
+    });
+    record!(lines, SyncStates, (vo(), source()), { duplicate_identifier_ms: 15, ..Default::default() });
+    compare("tables-key-rollover.txt", &lines);
 }

@@ -15,7 +15,7 @@ use crate::lifecycle::{
     invitation, last_use, membership_expiry_cursor, registration,
 };
 use crate::protocols::oauth::{authorize, code, device, exchange, refresh};
-use crate::protocols::{openid_federation, saml_idp, voms};
+use crate::protocols::{federation_key, voms};
 use crate::realms::realm;
 use crate::restore::restriction::{clients, groups, policies, realms, users};
 use crate::restore::table_lifecycle::{Lifecycle, OnExtract, OnRestore, OnScrub, TableLifecycle};
@@ -198,8 +198,12 @@ tables! {
     168 POSTED_RESPONSES: identity_source::PostedSamlResponses => ExpiringShared, [RollBack], Omit, Unrelated;
     169 SAML_NAME_IDS: session::SamlNameIds => Expiring, [RollBack], Omit, Unrelated;
     170 SAML_ENTITIES: client::saml::SamlEntities => NoUsers, [RollBack], Omit, Unrelated;
-    171 SAML_KEYS: saml_idp::SamlKeys => NoUsers, [KeepLatest], Omit, Unrelated;
-    172 FEDERATION_KEYS: openid_federation::FederationKeys => NoUsers, [KeepLatest], Omit, Unrelated;
+    171 SAML_KEYS: federation_key::SamlKeys => NoUsers, [KeepLatest], Omit, Unrelated;
+    172 FEDERATION_KEYS: federation_key::FederationKeys => NoUsers, [KeepLatest], Omit, Unrelated;
+    390 SAML_SP_KEYS: federation_key::SamlSpKeys => NoUsers, [KeepLatest], Omit, Unrelated;
+    // An identity provider's status message may name a user. It is kept for a week.
+    391 SAML_REJECTIONS: identity_source::SamlRejections => ExpiringShared, [RollBack], Omit, Unrelated;
+    392 SAML_CLIENT_PROBLEMS: client::saml_maintenance::SamlClientProblems => NoUsers, [RollBack], Omit, Unrelated;
     173 ROLE_CATALOGUES: app_role::RoleCatalogues => NoUsers,
         [Reapply, List(groups::compare_catalogue)], Rewrite(scrub_records::scrub_catalogue), Unrelated;
     174 ROLE_ASSIGNMENTS: app_role::RoleAssignments => Purged(1, app_role::purge),
@@ -261,6 +265,7 @@ pub fn late_indexes() -> Vec<IndexBackfill> {
         IndexBackfill::for_index::<admin_role::AdministratorGrants>(),
         IndexBackfill::for_index::<factor::FactorsByCredential>(),
         IndexBackfill::for_index::<app_role::AssignmentsByRole>(),
+        IndexBackfill::for_index::<user::UsersByCanonicalIdentity>(),
     ]
 }
 
@@ -305,6 +310,7 @@ pub(crate) const REQUESTS_BY_STATUS: IndexId = IndexId(145);
 pub(crate) const REQUESTS_BY_EMAIL: IndexId = IndexId(146);
 pub(crate) const REQUESTS_BY_ACCOUNT: IndexId = IndexId(147);
 pub(crate) const USERS_BY_FULL_NAME: IndexId = IndexId(148);
+pub(crate) const USERS_BY_CANONICAL_IDENTITY: IndexId = IndexId(390);
 pub(crate) const GROUP_REQUESTS_BY_USER: IndexId = IndexId(155);
 pub(crate) const PENDING_GROUP_REQUESTS: IndexId = IndexId(156);
 pub(crate) const PENDING_DELETION_REQUESTS: IndexId = IndexId(320);

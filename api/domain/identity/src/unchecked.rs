@@ -17,6 +17,7 @@ pub mod user {
     pub use crate::authentication::signin::last_login::last_login;
     use crate::users::access_blocker::{self, AccessMethod};
     pub use crate::users::user::administrators::active_administrators;
+    pub use crate::users::user::equivalent_identity::find_by_equivalent_identity;
     pub use crate::users::user::lookup::{
         find_by_certificate, find_by_email, find_by_identity, find_by_name, find_by_subject, get, has_expired,
         is_active, list,
@@ -53,7 +54,10 @@ pub mod user {
         realm: &RealmId,
         account: &LinkedIdentity,
     ) -> Result<bool, AbortError> {
-        crate::lifecycle::erasure::is_identity_of_erased(read, realm, &account.identity_key())
+        let is_erased = |identity: &LinkedIdentity| {
+            crate::lifecycle::erasure::is_identity_of_erased(read, realm, &identity.identity_key())
+        };
+        Ok(is_erased(account)? || account.to_canonical().as_ref().map_or(Ok(false), is_erased)?)
     }
 
     /// Whether a certificate belonged to an erased user.

@@ -10,6 +10,7 @@ use uuid::Builder;
 use woad_admin_api::EmptyBody;
 use woad_admin_api::client::{CreateClientRequest, SHOW};
 use woad_authorization::time::format_timestamp;
+use woad_connectors::{SourceRequestContext, saml_client_metadata};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::access::{self, ReadAccess};
@@ -25,6 +26,7 @@ use woad_identity::{ClientId, RealmId, RecordKey as _, UserId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, client_not_found};
 use crate::client_secrets::SecretTimesView;
+use crate::identity_sources::build_request_context;
 use crate::path::ClientPath;
 use crate::responses::CreatedResponse;
 
@@ -72,6 +74,39 @@ pub(crate) fn validate_access_lists(
     }))
 }
 
+/// Fetches the SAML metadata of a patch that has only its URL.
+pub(crate) async fn fetch_saml_metadata(
+    context: &SourceRequestContext<'_>,
+    realm: &RealmId,
+    patch: &mut ClientPatch,
+) -> Result<(), Problem> {
+    let fetched = saml_client_metadata::complete_patch(context, realm, patch).await?;
+    fetched.map_err(|reason| bad_request(format!("saml_metadata_url: {reason}")).with_kind("invalid-client"))
+}
+
+async fn complete_patch(call: &ClusterCall, mut patch: ClientPatch) -> Result<ClientPatch, Problem> {
+    if patch.saml_metadata_to_fetch().is_some() {
+        fetch_saml_metadata(&build_request_context(call).await?, &call.realm_id()?, &mut patch).await?;
+    }
+    Ok(patch)
+}
+
+fn list_warnings(read: &impl Read, client: &StoredRecord<Clients>) -> Result<Vec<String>, AbortError> {
+    let realm = client.row.saml.as_ref().map(|_| realm::get(read, client.realm_id())).transpose()?.flatten();
+    let warnings = realm.map(|realm| client::list_saml_warnings(read, &realm, client)).transpose()?;
+    Ok(warnings.iter().flatten().map(ToString::to_string).collect())
+}
+
+/// A client after an update.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct UpdatedClient {
+    #[serde(flatten)]
+    client: ClientObject,
+    /// The settings that the client's SAML settings override or leave without effect.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<String>,
+}
+
 /// A newly created client.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "CreatedClient")]
@@ -82,6 +117,9 @@ pub(crate) struct CreateClientResponse {
     /// Explains why the secret is omitted when the request is a replay.
     #[serde(skip_serializing_if = "Option::is_none")]
     note: Option<&'static str>,
+    /// The settings that the client's SAML settings override or leave without effect.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<String>,
 }
 
 /// A client, with its owners and registration details.
@@ -107,6 +145,9 @@ pub(crate) struct ClientView {
     /// The hash of the client's logo, if it has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     logo_hash: Option<String>,
+    /// The problems of a SAML client.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<String>,
     #[serde(flatten)]
     secrets: SecretTimesView,
 }
@@ -132,6 +173,7 @@ impl ClientView {
             blocked_owners: access.blocked_owners(client)?.into_iter().map(get_user_name).collect::<Result<_, _>>()?,
             document_note: describe_stale_document(&client.row, view.now()),
             logo_hash: client.row.logo_hash.clone(),
+            warnings: list_warnings(view, client)?,
             secrets: SecretTimesView::new(&client.row, view.now()),
             registered_by: user_id.map(get_user_name).transpose()?,
             unused_until_ms: can_expire.then_some(expires_at_ms),
@@ -178,7 +220,9 @@ pub(crate) async fn create(
 ) -> Result<CreatedResponse<CreateClientResponse>, Problem> {
     let realm = call.realm_id()?;
     let id = choose_client_id(&call)?;
-    let new = NewClient { id: id.clone(), fields: merge_template(&call.body)?, dynamically_registered: false };
+    let specified = complete_patch(&call, call.body.client.0.clone()).await?;
+    let fields = ClientPatch { saml_metadata: specified.saml_metadata.clone(), ..merge_template(&call.body)? };
+    let new = NewClient { id: id.clone(), fields, dynamically_registered: false };
     validate_redirect_uris(&new.fields)?;
     let key = call.idempotency_key(realm.as_str())?;
     let secret = ClientSecret::from_random(&call.random_bytes()?);
@@ -201,27 +245,23 @@ pub(crate) async fn create(
             (ClientId::parse(&id).map_err(|_| client_not_found())?, None, Some(note))
         }
     };
-    let client = load_client_object(&call, &id, Freshness::AtLeast(result.revision)).await?;
+    let loaded = call.read_at(Freshness::AtLeast(result.revision), |view| {
+        let stored = call.authorize_read(view, &realm)?.client(&id)?.ok_or_else(client_not_found)?;
+        let warnings = [specified.list_saml_overrides(None, view.level()), list_warnings(view, &stored)?].concat();
+        Ok((to_client_object(view, &realm, &id, &stored.row)?, warnings))
+    });
+    let (client, warnings) = loaded.await?;
     let location = Some(SHOW.build_path(&[realm.as_str(), id.as_str()]));
     Ok(CreatedResponse {
         location,
         replayed: note.is_some(),
-        body: CreateClientResponse { client, client_secret: secret, note },
+        body: CreateClientResponse { client, client_secret: secret, note, warnings },
     })
 }
 
 /// Parses the client ID in the path.
 fn parse_client_id(path: &ClientPath) -> Result<ClientId, Problem> {
     ClientId::parse(&path.client).map_err(|_| client_not_found())
-}
-
-async fn load_client_object(call: &ClusterCall, id: &ClientId, freshness: Freshness) -> Result<ClientObject, Problem> {
-    call.read_at(freshness, |view| {
-        let realm = call.load_realm(view)?.key;
-        let client = call.authorize_read(view, &realm)?.client(id)?.ok_or_else(client_not_found)?;
-        Ok(to_client_object(view, &realm, id, &client.row)?)
-    })
-    .await
 }
 
 /// One page of clients.
@@ -260,15 +300,19 @@ pub(crate) async fn show(call: AdminCall<EmptyBody, ClientPath>) -> Result<Json<
 }
 
 /// Handles `PATCH /v1/realms/{realm}/clients/{client}`.
-pub(crate) async fn update(call: AdminCall<ClientPatch, ClientPath>) -> Result<Json<ClientObject>, Problem> {
+pub(crate) async fn update(call: AdminCall<ClientPatch, ClientPath>) -> Result<Json<UpdatedClient>, Problem> {
     let id = parse_client_id(&call.path)?;
     validate_redirect_uris(&call.body)?;
-    let patch = ClientPatch { locks_named_fields: true, ..call.body.clone() };
+    let patch = ClientPatch { locks_named_fields: true, ..complete_patch(&call, call.body.clone()).await? };
     let updated = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
         validate_access_lists(tx, &realm.key, &id, &call.body)??;
+        let old = call.authorize_read(tx, &realm.key)?.client(&id)?;
         let row = client::update(tx, &realm, &id, &patch, &call.caller).into_result()?;
-        Ok(to_client_object(tx, &realm.key, &id, &row)?)
+        let client = to_client_object(tx, &realm.key, &id, &row)?;
+        let mut warnings = patch.list_saml_overrides(old.as_ref().map(|old| &old.row), tx.level());
+        warnings.extend(list_warnings(tx, &StoredRecord::uncommitted((realm.key, id.clone()), row))?);
+        Ok(UpdatedClient { client, warnings })
     });
     Ok(Json(updated.await?.value))
 }

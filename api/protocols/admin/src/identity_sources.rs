@@ -30,7 +30,7 @@ fn source_not_found() -> Problem {
     not_found("identity source", "no-such-identity-manager")
 }
 
-fn parse_source_id(text: &str) -> Result<SourceId, Problem> {
+pub(crate) fn parse_source_id(text: &str) -> Result<SourceId, Problem> {
     SourceId::parse(&text.to_ascii_lowercase()).map_err(|_| source_not_found())
 }
 
@@ -45,7 +45,7 @@ pub(crate) fn build_change(
 
 /// Builds the context for contacting an identity source. Checks that the realm exists, because nothing else does before
 /// the source is contacted.
-async fn build_request_context(call: &ClusterCall) -> Result<SourceRequestContext<'_>, Problem> {
+pub(crate) async fn build_request_context(call: &ClusterCall) -> Result<SourceRequestContext<'_>, Problem> {
     call.read(|view| call.load_realm(view).map(drop)).await?;
     Ok(SourceRequestContext { services: &call.services, request: call.request.clone(), caller: call.caller.clone() })
 }

@@ -44,6 +44,7 @@ mod exchange_policies_test;
 mod expiry;
 mod explain_token;
 mod failed_requests;
+mod federation;
 mod group_requests;
 #[cfg(test)]
 mod group_requests_test;
@@ -141,6 +142,7 @@ fn register_operations() -> OperationRegistry {
         add_user_operations,
         add_group_operations,
         add_identity_source_operations,
+        federation::add_operations,
         add_vo_operations,
         authorization::add_operations,
         configuration::add_operations,

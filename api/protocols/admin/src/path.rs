@@ -205,3 +205,9 @@ pub(crate) struct ScopeClaimPath {
 pub(crate) struct WorkloadIssuerPath {
     pub(crate) name: String,
 }
+
+/// The path parameter that specifies one of a realm's federation entities.
+#[derive(Deserialize)]
+pub(crate) struct FederationEntityPath {
+    pub(crate) entity: String,
+}

@@ -12,6 +12,7 @@ use woad_http::{
     ClientCall, ErrorFormat, OAuthError, OAuthErrorCode, OptionalAuthCall, PublicCall, RegistrationOutcome,
     RequestContext, Services, UnavailableError,
 };
+use woad_identity::protocols::federation_key::{self, FederationEntity};
 use woad_identity::protocols::openid_federation::{self, EntityKey};
 use woad_identity::realms::realm::Realms;
 use woad_identity_sources::federation::{STATEMENT_TYPE, entity_configuration};
@@ -26,32 +27,29 @@ fn not_federated_error() -> OAuthError {
         .with_status(StatusCode::NOT_FOUND)
 }
 
-/// Returns the realm's federation key, generating it on first use.
-async fn load_or_create_key(
+/// Returns the realm's federation keys, generating the first on first use. The read is linearizable, so that a superior
+/// that is told to fetch a new key gets it from any node.
+async fn load_or_create_keys(
     services: &Services,
     context: &RequestContext,
     realm: &StoredRecord<Realms>,
-) -> Result<EntityKey, OAuthError> {
+) -> Result<Vec<EntityKey>, OAuthError> {
     let request = context.store_request();
-    if let Some(key) = services
-        .store
-        .view(&request, Freshness::Local, |view| openid_federation::load_key(view, &realm.key))
-        .await?
-        .value
-    {
-        return Ok(key);
+    let load = || {
+        services.store.view(&request, Freshness::Linearizable, |view| openid_federation::load_keys(view, &realm.key))
+    };
+    let keys = load().await?.value;
+    if !keys.is_empty() {
+        return Ok(keys);
     }
     let new_key = EntityKey::generate().ok_or_else(|| UnavailableError::from(RandomError))?;
-    let stored = services
-        .store
-        .transact(&request, |tx| openid_federation::store_key_if_absent(tx, &realm.key, &new_key))
-        .await?
-        .value;
-    Ok(stored.ok_or_else(|| UnavailableError::from(RandomError))?)
+    let entity = FederationEntity::OpenIdFederation;
+    services.store.transact(&request, |tx| federation_key::store_first_key(tx, &realm.key, &entity, &new_key)).await?;
+    Ok(load().await?.value)
 }
 
-fn signed_response(key: &EntityKey, typ: &str, claims: &Value) -> Result<Response, OAuthError> {
-    let jwt = key.sign(typ, claims).ok_or_else(|| UnavailableError::from(RandomError))?;
+fn signed_response(keys: &[EntityKey], typ: &str, claims: &Value) -> Result<Response, OAuthError> {
+    let jwt = keys.first().and_then(|key| key.sign(typ, claims)).ok_or_else(|| UnavailableError::from(RandomError))?;
     Ok(([(CONTENT_TYPE, format!("application/{typ}"))], jwt).into_response())
 }
 
@@ -61,11 +59,11 @@ pub(crate) async fn entity_configuration(services: Services, call: PublicCall) -
     if realm.row.federation_anchors.is_empty() && realm.row.federation_authorities.is_empty() {
         return Err(not_federated_error());
     }
-    let key = load_or_create_key(&services, &call.context, realm).await?;
+    let keys = load_or_create_keys(&services, &call.context, realm).await?;
     let request = call.context.store_request();
     let claims =
-        services.store.view(&request, Freshness::Local, |view| entity_configuration::build_claims(view, realm, &key));
-    signed_response(&key, STATEMENT_TYPE, &claims.await?.value)
+        services.store.view(&request, Freshness::Local, |view| entity_configuration::build_claims(view, realm, &keys));
+    signed_response(&keys, STATEMENT_TYPE, &claims.await?.value)
 }
 
 fn error_response(failure: FederationRegistrationError) -> Response {
@@ -96,7 +94,7 @@ pub(crate) async fn register(services: Services, mut call: OptionalAuthCall) -> 
     let first = serde_json::from_slice::<Vec<String>>(&body).ok().and_then(|chain| chain.into_iter().next());
     let statement = first.unwrap_or_else(|| String::from_utf8_lossy(&body).into_owned());
     let context = &call.incoming.context;
-    let key = load_or_create_key(&services, context, &call.realm).await?;
+    let keys = load_or_create_keys(&services, context, &call.realm).await?;
     let result = federation_connector::register_explicitly(&services, (context, &call.realm), &statement).await;
     services.metrics.record_registration(match &result {
         Ok(_) => RegistrationOutcome::Registered,
@@ -107,7 +105,7 @@ pub(crate) async fn register(services: Services, mut call: OptionalAuthCall) -> 
     });
     result.map_or_else(
         |failure| Ok(error_response(failure)),
-        |claims| signed_response(&key, "explicit-registration-response+jwt", &claims),
+        |claims| signed_response(&keys, "explicit-registration-response+jwt", &claims),
     )
 }
 

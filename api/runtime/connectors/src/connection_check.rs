@@ -140,6 +140,7 @@ async fn test_directory(
 }
 
 async fn test_connection(
+    context: &SourceRequestContext<'_>,
     connector: &Arc<SourceConnector>,
     now_ms: u64,
 ) -> Result<ConnectionTestResponse, ConnectorError> {
@@ -152,7 +153,7 @@ async fn test_connection(
         connector.fetch_keys(&connector.discover().await?).await?;
     }
     if source.kind == SourceKind::Saml {
-        timeout(TEST_TIMEOUT, saml_sp::test_feeds(connector, now_ms / 1000))
+        timeout(TEST_TIMEOUT, saml_sp::test_feeds(context, connector, now_ms / 1000))
             .await
             .unwrap_or(Err(ConnectorError::Timeout))?;
     }
@@ -176,7 +177,7 @@ pub async fn run(
 ) -> ConnectionTestResult<ConnectionTestResponse> {
     let result = async {
         match draft_connector(context, realm, id, change).await? {
-            Ok((connector, now_ms)) => test_connection(&connector, now_ms).await.map(Ok),
+            Ok((connector, now_ms)) => test_connection(context, &connector, now_ms).await.map(Ok),
             Err(error) => Ok(Err(error)),
         }
     };
@@ -196,7 +197,7 @@ pub async fn run_before_saving(
     let result = async {
         match draft_connector(context, realm, id, change).await? {
             Ok((connector, now_ms)) if connector.source().is_on(source_setting::ENABLED) => {
-                test_connection(&connector, now_ms).await.map(|_| Ok(()))
+                test_connection(context, &connector, now_ms).await.map(|_| Ok(()))
             }
             draft => Ok(draft.map(drop)),
         }

@@ -68,10 +68,29 @@ pub(crate) struct HttpsRequest<'a> {
 impl SourceConnector {
     /// Creates an uncached connector, so the settings need not have been saved.
     pub(crate) fn new(services: &Services, source: &SourceConfig) -> Result<Arc<Self>, ConnectorError> {
+        Self::from_parts(source, services.outgoing.clone(), services.metrics.clone())
+    }
+
+    /// Returns the connector for the users of one SAML IdP, which differs from this one if rules name that IdP.
+    ///
+    /// # Errors
+    /// When a rule is invalid. Saved rules are always valid.
+    pub fn for_idp(self: &Arc<Self>, entity_id: &str) -> Result<Arc<Self>, ConnectorError> {
+        self.source().with_idp_rules(entity_id).map_or_else(
+            || Ok(Arc::clone(self)),
+            |source| Self::from_parts(&source, self.outgoing.clone(), self.metrics.clone()),
+        )
+    }
+
+    fn from_parts(
+        source: &SourceConfig,
+        outgoing: Option<Arc<OutgoingClient>>,
+        metrics: Metrics,
+    ) -> Result<Arc<Self>, ConnectorError> {
         Ok(Arc::new(Self {
             mapping: UserMapping::from_source(source)?,
-            outgoing: services.outgoing.clone(),
-            metrics: services.metrics.clone(),
+            outgoing,
+            metrics,
             pool: ldap::ConnectionPool::default(),
             discovery: oidc_upstream::DiscoveryCache::default(),
             lookups: lookup_cache::LookupCache::default(),

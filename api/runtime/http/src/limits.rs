@@ -10,8 +10,8 @@ pub const MAX_FORM_BYTES: usize = 64 * 1024;
 pub const MAX_UPLOAD_BYTES: usize = 256 * 1024;
 /// Maximum size of an admin API JSON document in bytes: enough for a client with all its scopes and keys.
 pub const MAX_JSON_BYTES: usize = 1024 * 1024;
-/// Maximum number of parameters in a form, including repeated ones. No grant uses a third of this.
-pub const MAX_PARAMETERS: usize = 64;
+/// Maximum number of parameters in a form, including repeated ones: enough for the settings of a SAML federation.
+pub const MAX_PARAMETERS: usize = 96;
 /// Maximum length of a parameter name in bytes. No name needs a third of this.
 pub const MAX_PARAMETER_NAME: usize = 128;
 /// Maximum combined size of path and query in bytes. No valid request is longer, and some proxies have the same limit.

@@ -10,6 +10,7 @@ mod clients;
 mod cluster;
 mod dashboard;
 mod event_subscriptions;
+mod federation;
 mod groups;
 mod highlight;
 mod home;
@@ -53,6 +54,7 @@ pub fn routes() -> Routes<Services> {
         access::routes(),
         event_subscriptions::routes(),
         organisations::routes(),
+        federation::routes(),
         identity_sources::routes(),
         reports::routes(),
         audit::routes(),

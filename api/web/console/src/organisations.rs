@@ -106,7 +106,7 @@ async fn render_once(request: &AuthenticatedRequest, id: &str, errors: FormError
         }
         Panel {
             title,
-            back_link: Some(("/identity-managers", lang.text("menu-identity-sources"))),
+            back_link: Some(("/identity-managers".to_owned(), lang.text("menu-identity-sources"))),
             notes: vec![lang.text("organisations-intro")],
             parts,
             ..Panel::default()
@@ -129,7 +129,7 @@ async fn render_once(request: &AuthenticatedRequest, id: &str, errors: FormError
             let delete = ActionButton::new(lang.text("panel-delete") + "…", "delete", id);
             side_parts.push(PanelPart::DangerZone(lang.text("organisations-delete-text"), delete));
         }
-        Panel { title: organisation.name.clone(), back_link: Some((PATH, title)), parts, ..Panel::default() }
+        Panel { title: organisation.name.clone(), back_link: Some((PATH.to_owned(), title)), parts, ..Panel::default() }
     };
     Panel { action: PATH.to_owned(), errors, side_parts, ..panel }.render(request, MenuSection::IdentitySources).await
 }

@@ -98,6 +98,7 @@ fn provider_routes() -> Routes<Services> {
         .with(Route::post("/openid_connect_login", login::provider::callback_post))
         .with(Route::get("/login/with/{id}/signed-out", login::provider::logout_callback))
         .with(Route::get("/login/with/{id}/institutes", saml::sp::show_discovery))
+        .with(Route::get("/login/with/{id}/discovered", saml::sp::discovery_response))
         .with(Route::get("/saml/login", saml::sp::indigo_login))
         .with(Route::get("/saml/discovery", saml::sp::indigo_login))
         .with(Route::get("/saml/idps", saml::sp::list_idps))

@@ -53,6 +53,7 @@ macro_rules! message_files {
             include_str!(concat!("../messages/", $language, "/client_tabs.ftl")),
             include_str!(concat!("../messages/", $language, "/scope_policies.ftl")),
             include_str!(concat!("../messages/", $language, "/identity_sources.ftl")),
+            include_str!(concat!("../messages/", $language, "/federation.ftl")),
             include_str!(concat!("../messages/", $language, "/subscriptions.ftl")),
             include_str!(concat!("../messages/", $language, "/audit.ftl")),
             include_str!(concat!("../messages/", $language, "/settings.ftl")),

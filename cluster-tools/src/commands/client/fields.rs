@@ -51,6 +51,15 @@ pub(super) struct ClientFieldArgs {
     #[arg(long, value_name = "FILE")]
     #[serde(skip)]
     saml_metadata: Option<PathBuf>,
+    /// URL from which the client's SAML metadata is fetched now and every hour. An empty value stops the refresh.
+    #[arg(long, value_name = "URL")]
+    saml_metadata_url: Option<String>,
+    /// Entity ID of a SAML application that has no metadata.
+    #[arg(long, value_name = "URI")]
+    saml_entity_id: Option<String>,
+    /// URL at which a SAML application that has no metadata receives responses (its assertion consumer service).
+    #[arg(long, value_name = "URL")]
+    saml_acs_url: Option<String>,
     /// SAML name ID format: persistent, transient, email or username. An empty value uses the format that the client
     /// requests.
     #[arg(long, value_name = "KIND")]

@@ -174,9 +174,11 @@ const LEADING_FIELDS: [(&str, &str); 18] = [
     ("contacts", "contacts"),
 ];
 /// The fields shown after those that `woad_settings` declares.
-const TRAILING_FIELDS: [(&str, &str); 25] = [
+const TRAILING_FIELDS: [(&str, &str); 28] = [
     ("logo hash", "logo_hash"),
     ("SAML entity ID", "saml_entity_id"),
+    ("SAML ACS URL", "saml_acs_url"),
+    ("SAML metadata URL", "saml_metadata_url"),
     ("SAML name ID", "saml_name_id"),
     ("SAML attributes", "saml_attributes"),
     ("SAML encrypted", "saml_encrypt"),
@@ -200,12 +202,18 @@ const TRAILING_FIELDS: [(&str, &str); 25] = [
     ("old secret last used", "old_secret_last_used_ms"),
     ("deleted if unused until", "unused_until_ms"),
     ("status changed by", "status_changed_by"),
+    ("warnings", "warnings"),
 ];
 
 fn render_client(client: &Value) -> String {
     let fields: Vec<_> =
         LEADING_FIELDS.into_iter().chain(field_labels::<ClientFields>()).chain(TRAILING_FIELDS).collect();
-    table::render_key_values(client, &fields)
+    let warnings: Vec<_> = table::array_field(client, "warnings").iter().filter_map(Value::as_str).collect();
+    let mut client = client.clone();
+    if let Some(field) = client.get_mut("warnings") {
+        *field = warnings.join("; ").into();
+    }
+    table::render_key_values(&client, &fields)
 }
 
 /// Renders a new client, followed by its secret.
@@ -270,7 +278,7 @@ async fn create(operator: &OperatorContext, args: CreateClientArgs) -> Result<()
             "a client needs a name: pass --name TEXT, or set client_name in the --file".to_owned(),
         ));
     }
-    if args.template.is_none() && document_id.is_none() {
+    if args.template.is_none() && document_id.is_none() && !fields.keys().any(|name| name.starts_with("saml_")) {
         // A client without grant types can do nothing, so the default is the one that needs no user.
         fields.entry("grant_types").or_insert_with(|| json!(["client_credentials"]));
     }
@@ -280,6 +288,9 @@ async fn create(operator: &OperatorContext, args: CreateClientArgs) -> Result<()
     let response = operator.call(call).await.map_err(|failure| args.idempotency.add_retry_hint(failure))?;
     operator.output.print(&response, render_created)?;
     warn_about_access(response.get("client").unwrap_or(&Value::Null));
+    for warning in table::array_field(&response, "warnings").iter().filter_map(Value::as_str) {
+        print_note(&format!("Warning: {}", table::sanitise_text(warning)));
+    }
     if response.get("client_secret").is_some() {
         warn_about_secret();
     }

@@ -1,5 +1,6 @@
 //! `woadctl source`: manages identity sources.
 
+mod idp;
 mod settings;
 mod view;
 
@@ -50,6 +51,9 @@ pub(crate) enum SourceCommand {
     /// Inspect the users of an identity source.
     #[command(subcommand)]
     User(SourceUserCommand),
+    /// Inspect or block the identity providers of a SAML source, or give them rules of their own.
+    #[command(subcommand)]
+    Idp(idp::IdpCommand),
     /// Superseded by `source user list`.
     #[command(hide = true, alias = "people")]
     Users(SourceArgs),
@@ -272,6 +276,7 @@ async fn dispatch(operator: &OperatorContext, command: SourceCommand) -> Result<
                 .call_and_show(ApiCall::with_body(&api::PREVIEW, &source.path_params(), &body), view::render_preview)
                 .await
         }
+        SourceCommand::Idp(command) => idp::run(operator, command).await,
         SourceCommand::Sync(args) => synchronise(operator, args).await,
         SourceCommand::User(SourceUserCommand::List(source)) | SourceCommand::Users(source) => {
             list_users(operator, &source).await
@@ -300,18 +305,20 @@ async fn dispatch(operator: &OperatorContext, command: SourceCommand) -> Result<
                 .await
         }
         SourceCommand::Move(args) => move_users(operator, args).await,
-        SourceCommand::Lint(RealmArgs { realm }) => {
-            let findings =
-                Paginator::new(&operator.admin, "findings", || ApiCall::new(&api::LINT, &[&realm])).fetch_all().await?;
-            let render_table = |listing: &Value| {
-                render_columns(
-                    &["GROUP", "ATTRIBUTE", "LOOKS LIKE"],
-                    &extract_rows(listing, "findings", &["group", "attribute", "looks_like"]),
-                )
-            };
-            operator.output.print(&json!({ "findings": findings }), render_table)
-        }
+        SourceCommand::Lint(RealmArgs { realm }) => lint(operator, &realm).await,
     }
+}
+
+async fn lint(operator: &OperatorContext, realm: &str) -> Result<(), CliError> {
+    let findings =
+        Paginator::new(&operator.admin, "findings", || ApiCall::new(&api::LINT, &[realm])).fetch_all().await?;
+    let render_table = |listing: &Value| {
+        render_columns(
+            &["GROUP", "ATTRIBUTE", "LOOKS LIKE"],
+            &extract_rows(listing, "findings", &["group", "attribute", "looks_like"]),
+        )
+    };
+    operator.output.print(&json!({ "findings": findings }), render_table)
 }
 
 async fn list_users(operator: &OperatorContext, source: &SourceArgs) -> Result<(), CliError> {

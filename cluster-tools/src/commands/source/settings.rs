@@ -51,7 +51,7 @@ fn help_heading(setting: &SourceSetting) -> &'static str {
 }
 
 /// Returns the name of a setting in the API, given that name or the name of its option.
-fn to_setting_name(name: &str) -> String {
+pub(super) fn to_setting_name(name: &str) -> String {
     let renamed = OPTION_NAMES.iter().find(|(_, option)| *option == name.replace('_', "-"));
     renamed.map_or(name, |(setting, _)| *setting).replace('-', "_")
 }

@@ -17,6 +17,20 @@ fn format_warning(warning: &Value) -> String {
             "a new user got no account because their email address is taken ({}): see --equal-emails",
             format_cell(warning, "at_ms")
         ),
+        "duplicate_identifier" => {
+            "two accounts have the same SAML identifier: see woadctl report duplicate-identifiers".to_owned()
+        }
+        "own_certificate_expires" => {
+            format!("Woad's certificate expires {}: see woadctl federation key", format_cell(warning, "expires_ms"))
+        }
+        "signer_certificate_expires" => {
+            format!("the certificate that signs its metadata expires {}", format_cell(warning, "expires_ms"))
+        }
+        "unknown_idp" => format!(
+            "line {} of {} names an identity provider that is not in the metadata",
+            format_cell(warning, "line"),
+            format_cell(warning, "setting")
+        ),
         "no_key" => "no SCIM key has been created".to_owned(),
         "waiting" => {
             format!("{0} users are missing: woadctl source sync --suspend-up-to {0}", format_cell(warning, "people"))
@@ -108,7 +122,10 @@ pub(super) fn render_sync_report(report: &Value, is_metadata: bool) -> String {
     ];
     let overflow_line =
         Some(format_cell(report, "more_notes")).filter(|more| more != "0").map(|more| format!("and {more} more\n"));
-    render_key_values(report, if is_metadata { &idp_fields } else { &counts })
+    // A load that read nothing has no counts; the identity providers of the last one are still in use.
+    let idp_fields =
+        if format_cell(report, "read") == "0" { idp_fields.get(..2).unwrap_or_default() } else { &idp_fields };
+    render_key_values(report, if is_metadata { idp_fields } else { &counts })
         + &render_notes(report)
         + &overflow_line.unwrap_or_default()
 }

@@ -119,10 +119,10 @@ settings! {
 
     /// The SAML metadata of a single identity provider. It stays valid until it is replaced.
     METADATA "metadata" SAML Xml, "";
-    /// HTTPS metadata URLs, one per line, each optionally followed by the numbers of the certificates that may sign it.
+    /// Metadata URLs (https; if signed, also http or file), each optionally followed by the numbers of its certificates.
     METADATA_URLS "metadata_urls" SAML Lines, "";
-    /// The URL of a metadata query service (MDQ), which is queried for each listed identity provider.
-    MDQ_URL "mdq_url" SAML Url, "";
+    /// The URL of a metadata query service (MDQ). Unless identity providers are listed, it is queried on demand.
+    MDQ_URL "mdq_url" SAML Text, "";
     /// The certificates that sign the metadata, in PEM. A federation's metadata must be signed.
     METADATA_CERTIFICATES "metadata_certificates" SAML Pem, "";
     /// Whether a federation's metadata needs a validUntil, no earlier than that of the metadata that it replaces.
@@ -133,14 +133,28 @@ settings! {
     IDPS "institutes" SAML Lines, "";
     /// The categories that an identity provider must have: sirtfi, research-and-scholarship, or any other category URI.
     CATEGORIES "categories" SAML Words, "";
+    /// The registration authorities whose identity providers are allowed; if empty, all are allowed.
+    REGISTRARS "registrars" SAML Words, "";
+    /// The entity IDs of identity providers at which no user may sign in, through any source of the realm.
+    BLOCKED_IDPS "blocked_idps" SAML Lines, "";
+    /// ENTITY-ID SETTING=VALUE: a setting that differs for one identity provider of a federation.
+    IDP_RULES "idp_rules" SAML Lines, "";
+    /// The URL of an external discovery service at which users choose their identity provider.
+    DISCOVERY_URL "discovery_url" SAML Url, "";
+    /// The categories that Woad's metadata declares: sirtfi, sirtfi2, research-and-scholarship, code-of-conduct or URIs.
+    OWN_CATEGORIES "own_categories" SAML Words, "";
+    /// The attributes that Woad's metadata marks as required; defaults to those for user name, email and admission.
+    REQUIRED_ATTRIBUTES "required_attributes" SAML Words, "";
     /// Woad's entity ID; defaults to the URL of Woad's metadata.
     ENTITY_ID "entity_id" SAML Text, "";
-    /// Woad's RSA key and certificate in PEM; generated if not set. A second pair is also published, but only decrypts.
+    /// Woad's RSA key and certificate in PEM; generated if not set. Changing it replaces all keys immediately.
     SAML_KEY "saml_key" SAML Secret, "";
     /// Whether Woad's metadata offers its key for encryption. Without it, identity providers cannot encrypt assertions.
     PUBLISH_ENCRYPTION_KEY "publish_encryption_key" SAML Switch, "true";
     /// The entity IDs of identity providers, such as AD FS, that may use AES-CBC in a response that they do not sign.
     UNSIGNED_CBC_IDPS "unsigned_cbc_idps" SAML Lines, "";
+    /// The binding for authentication requests, if the identity provider offers both.
+    REQUEST_BINDING "request_binding" SAML Choice(&["redirect", "post"]), "redirect";
     /// The name ID format to request.
     NAME_ID "name_id" SAML Choice(&["any", "persistent", "transient"]), "any";
     /// The authentication context classes to request, any one of which suffices; if empty, the provider decides.
@@ -192,6 +206,8 @@ settings! {
     ASSURANCE_FROM "assurance_from" PROVIDER Text, "";
     /// Whether email addresses from this source count as verified; in a SAML federation, those in the sender's scopes.
     TRUST_ADDRESSES "trust_addresses" QUERYABLE Switch, "false";
+    /// The domains, besides its scopes, in which an identity provider of a federation may assert email addresses.
+    EMAIL_DOMAINS "email_domains" SAML Words, "";
     /// A condition that users must meet, such as and(has(email), not(matches(affiliation, "guest"))); empty allows all.
     REQUIRE "require" QUERYABLE Text, "";
     /// The message shown to users who do not meet the condition.

@@ -2,10 +2,10 @@
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use woad_saml::{ReceivedMessage, SamlSp, metadata};
+use woad_saml::{ReceivedMessage, SamlSp, SpRequirements, metadata};
 
 use crate::Target;
-use crate::saml_fixture::{NOW, XML_TOKENS, local_idp, local_sp};
+use crate::saml_fixture::{NOW, XML_TOKENS, entity_info, local_idp, local_sp};
 
 const SP_METADATA: &str = r#"<EntityDescriptor xmlns="urn:oasis:names:tc:SAML:2.0:metadata" entityID="urn:a"><!-- c -->
 <SPSSODescriptor protocolSupportEnumeration="urn:oasis:names:tc:SAML:2.0:protocol"><AssertionConsumerService index="1"
@@ -19,8 +19,8 @@ const AUTHN_REQUEST: &str = r#"<AuthnRequest xmlns="urn:oasis:names:tc:SAML:2.0:
 pub(super) const TARGET: Target = Target { name: "saml", run: target, seeds, dictionary: XML_TOKENS, rounds: 3_000 };
 
 fn seeds() -> Vec<Vec<u8>> {
-    let complete_idp = local_idp().render_metadata("Identity provider");
-    let complete_sp = local_sp().render_metadata("Service provider", "https://sp.example/privacy", &[]);
+    let complete_idp = local_idp().render_metadata(&entity_info(), "idp.example");
+    let complete_sp = local_sp().render_metadata(&entity_info(), &SpRequirements::default());
     crate::text_seeds(&[SP_METADATA, IDP_METADATA, AUTHN_REQUEST, &complete_idp, &complete_sp])
 }
 
@@ -29,7 +29,7 @@ fn seeds() -> Vec<Vec<u8>> {
 pub fn target(data: &[u8]) {
     assert!(metadata::verify(data, &[vec![0]], NOW).is_err());
     let _ = metadata::read_idps(data, NOW, |entity| {
-        assert!(entity.ok().is_none_or(|idp| idp.sign_in_url.starts_with("https://") && !idp.certificates.is_empty()));
+        assert!(entity.ok().is_none_or(|idp| idp.any_sign_in_url().starts_with("https://") && !idp.certificates.is_empty()));
         true
     });
     if let Some(Ok(service_provider)) = crate::as_utf8(data).map(SamlSp::parse) {

@@ -8,7 +8,7 @@ use woad_saml::{ReceivedMessage, SamlError, SamlIdp, VerifiedAssertion, metadata
 
 use crate::Target;
 use crate::saml_fixture::{
-    NOW, XML_TOKENS, encrypted_response, local_idp, local_sp, plain_response, remove_outer_signature,
+    NOW, XML_TOKENS, encrypted_response, entity_info, local_idp, local_sp, plain_response, remove_outer_signature,
 };
 
 pub(super) const TARGET: Target =
@@ -27,7 +27,7 @@ fn seeds() -> Vec<Vec<u8>> {
 fn verify(response: &[u8]) -> Result<VerifiedAssertion, SamlError> {
     static IDP: OnceLock<SamlIdp> = OnceLock::new();
     let idp =
-        IDP.get_or_init(|| metadata::parse_single_idp(local_idp().render_metadata("IdP").as_bytes(), NOW).unwrap());
+        IDP.get_or_init(|| metadata::parse_single_idp(local_idp().render_metadata(&entity_info(), "idp.example").as_bytes(), NOW).unwrap());
     local_sp().verify_response(&ReceivedMessage::from_post(&BASE64_STANDARD.encode(response), "")?, idp, NOW)
 }
 

@@ -7,6 +7,7 @@ mod access;
 mod access_filter;
 mod candidates;
 mod dry_run;
+mod duplicate_identifiers;
 mod parameters;
 mod past_access;
 mod review_items;
@@ -35,7 +36,7 @@ use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;
 
 /// The name of each report, with its parameters other than `after`.
-pub const REPORTS: [(&str, &[&str]); 10] = [
+pub const REPORTS: [(&str, &[&str]); 11] = [
     ("access", &["user", "group", "application", "role", "scope", "at_ms"]),
     ("assignments", &["application", "role"]),
     ("usage", &["days"]),
@@ -46,6 +47,7 @@ pub const REPORTS: [(&str, &[&str]); 10] = [
     ("review", &["review"]),
     ("refused-people", &["receiver"]),
     ("stranded", &["group"]),
+    ("duplicate-identifiers", &[]),
 ];
 
 /// Starts the report with this name.
@@ -96,6 +98,7 @@ pub fn start_with_lists(
         "review" => review_items::start(view, realm, parameters, caller)?,
         "refused-people" => scim_rejected_users::start(view, realm, parameters)?,
         "stranded" => source_only_users::start(view, realm, parameters)?,
+        "duplicate-identifiers" => duplicate_identifiers::start(),
         _ => security_findings::start(view, realm, lists)?,
     };
     Ok(RunningReport::new(realm, caller, permission, columns, step, parameters.get("after")))

@@ -5,6 +5,7 @@ use base64::prelude::BASE64_STANDARD;
 use raft_store_core::{AbortError, DAY_SECS, Read, StoredRecord};
 use serde_json::{Value, json};
 use url::form_urlencoded;
+use woad_identity::protocols::entity_info;
 use woad_identity::protocols::openid_federation::{EntityKey, REGISTRATION_PATH, trust_mark_type};
 use woad_identity::realms::realm::Realms;
 use woad_identity::tokens::discovery::{build_document, endpoint_url};
@@ -18,12 +19,6 @@ use crate::source::SourceConfig;
 
 /// The lifetime of the realm's entity configuration, in seconds.
 const LIFETIME_SECONDS: u64 = DAY_SECS;
-
-/// Returns whether the provider authenticates Woad through an OpenID Federation.
-#[must_use]
-pub fn is_federated(source: &SourceConfig) -> bool {
-    source.kind.is_oauth() && source.text(source_setting::CLIENT_AUTH) == "federation"
-}
 
 /// Parses the key with which Woad authenticates as a client of a federated provider.
 #[must_use]
@@ -89,16 +84,34 @@ fn build_relying_party_metadata(realm: &StoredRecord<Realms>, sources: &[SourceC
     })
 }
 
+/// Builds the informational parameters that any entity type may have (OpenID Federation §5.2.2).
+fn describe_entity(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<JsonObject, AbortError> {
+    let info = entity_info::load(read, realm, "")?;
+    let mut contacts: Vec<String> = info.contacts.into_iter().map(|contact| contact.email).collect();
+    contacts.sort();
+    contacts.dedup();
+    let parameters = [
+        ("organization_name", json!(info.operator_name)),
+        ("organization_uri", json!(info.operator_url)),
+        ("description", json!(info.description)),
+        ("information_uri", json!(info.information_url)),
+        ("policy_uri", json!(info.privacy_url)),
+        ("logo_uri", json!(info.logo.map(|logo| logo.url).unwrap_or_default())),
+        ("contacts", json!(contacts)),
+    ];
+    let parameters = parameters.into_iter().filter(|(_, value)| *value != "" && *value != json!([]));
+    Ok(parameters.map(|(name, value)| (name.to_owned(), value)).collect())
+}
+
 /// Builds the claims of a realm's entity configuration. The realm is a provider if it has trust anchors, and a relying
 /// party if it has federated providers.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn build_claims(read: &impl Read, realm: &StoredRecord<Realms>, key: &EntityKey) -> Result<Value, AbortError> {
+pub fn build_claims(read: &impl Read, realm: &StoredRecord<Realms>, keys: &[EntityKey]) -> Result<Value, AbortError> {
     let row = &realm.row;
     let now_secs = read.now().seconds();
-    let mut metadata =
-        JsonObject::from_iter([("federation_entity".to_owned(), json!({ "organization_name": row.display_name }))]);
+    let mut metadata = JsonObject::from_iter([("federation_entity".to_owned(), json!({}))]);
     if !row.federation_anchors.is_empty()
         && let Value::Object(mut provider) =
             build_document(row, read.level(), &realm_scope::list_known(read, &realm.key)?)
@@ -108,7 +121,7 @@ pub fn build_claims(read: &impl Read, realm: &StoredRecord<Realms>, key: &Entity
             .insert("federation_registration_endpoint".to_owned(), endpoint_url(&row.issuer, REGISTRATION_PATH).into());
         metadata.insert(PROVIDER_ENTITY_TYPE.to_owned(), provider.into());
     }
-    let federated = SourceConfig::list(read, &realm.key)?.into_iter().filter(is_federated);
+    let federated = SourceConfig::list(read, &realm.key)?.into_iter().filter(SourceConfig::is_federated);
     let sources: Vec<_> = federated
         .filter_map(|source| SourceConfig::load(read, &realm.key, &source.id).transpose())
         .collect::<Result<_, _>>()?;
@@ -116,10 +129,14 @@ pub fn build_claims(read: &impl Read, realm: &StoredRecord<Realms>, key: &Entity
         (!sources.is_empty())
             .then(|| (RELYING_PARTY_ENTITY_TYPE.to_owned(), build_relying_party_metadata(realm, &sources))),
     );
+    let description = describe_entity(read, realm)?;
+    for parameters in metadata.values_mut().filter_map(Value::as_object_mut) {
+        parameters.extend(description.clone());
+    }
     let trust_mark_entry =
         |trust_mark| json!({ "trust_mark_type": trust_mark_type(trust_mark), "trust_mark": trust_mark });
     let mut claims = json!({
-        "iss": row.issuer, "sub": row.issuer, "iat": now_secs, "exp": now_secs + LIFETIME_SECONDS, "jwks": { "keys": [key.to_public_jwk()] }, "metadata": metadata,
+        "iss": row.issuer, "sub": row.issuer, "iat": now_secs, "exp": now_secs + LIFETIME_SECONDS, "jwks": { "keys": keys.iter().map(EntityKey::to_public_jwk).collect::<Vec<_>>() }, "metadata": metadata,
         "authority_hints": row.federation_authorities.split_whitespace().collect::<Vec<_>>(),
         "trust_marks": row.federation_trust_marks.split_whitespace().map(trust_mark_entry).collect::<Vec<_>>(),
     });

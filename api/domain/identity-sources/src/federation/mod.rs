@@ -5,6 +5,7 @@
 
 pub mod entity_configuration;
 mod metadata_policy;
+mod signed_jwks;
 mod statement;
 mod trust_chain;
 mod trust_mark;

@@ -15,6 +15,7 @@ use super::id_token::{UpstreamAuthentication, UpstreamIdentity};
 use super::logout::seal_hint;
 use crate::account_matching::{AccountMatch, match_account};
 use crate::mapping::MappedUser;
+use crate::saml_sp::idps;
 use crate::source::SourceConfig;
 use crate::sync_runs;
 use crate::upsert::record_sign_in;
@@ -113,7 +114,7 @@ fn to_sign_in<'a>(
 }
 
 /// Starts a session, or a pending sign-in, for the user linked to this upstream account. Returns `None` if no user is
-/// linked or the source's settings have changed.
+/// linked, the source's settings have changed, or the IdP is blocked.
 ///
 /// # Errors
 /// Inner error: an access blocker that the user cannot resolve themselves; nothing is written in that case.
@@ -126,8 +127,11 @@ pub fn complete_login(
     device: Option<&str>,
     caller: &Caller,
 ) -> TxResult<Option<SignInProgress>, AccessBlocker> {
-    let mut user = match unchecked::user::find_by_identity(tx, &realm.key, identity.account.identity_key())? {
-        Some(user) if source.is_current(tx)? => record_sign_in(tx, source, user)?,
+    let account = &identity.account;
+    // Another source may have blocked the IdP since the response was verified.
+    let is_blocked = account.kind == LinkedIdentity::SAML && idps::is_blocked(tx, &realm.key, &account.issuer)?;
+    let mut user = match unchecked::user::find_by_identity(tx, &realm.key, account.identity_key())? {
+        Some(user) if !is_blocked && source.is_current(tx)? => record_sign_in(tx, source, user)?,
         _ => return Ok(TxDecision::NoWrite(Ok(None))),
     };
     let provenance =

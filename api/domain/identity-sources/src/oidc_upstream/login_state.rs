@@ -72,6 +72,9 @@ pub struct UpstreamLoginState {
     /// Whether the provider is asked for a new sign-in.
     #[serde(default)]
     pub forces_login: bool,
+    /// Whether the sign-in replaces one that a SAML IdP started, so that a second such response must not start another.
+    #[serde(default)]
+    pub follows_unsolicited: bool,
     /// The requirements for the redirect. The cookie does not hold them.
     #[serde(skip)]
     requirements: LoginRequirements,
@@ -132,6 +135,7 @@ impl UpstreamLoginState {
             return_to: destination,
             mfa_requested: requirements.needs_mfa,
             is_mfa_unsupported: false,
+            follows_unsolicited: false,
             forces_login: requirements.max_age == Some(0),
             requirements,
         }
@@ -258,7 +262,7 @@ impl UpstreamLoginState {
         }
         let endpoint = &metadata.authorization_endpoint;
         let mut query = query.finish();
-        if entity_configuration::is_federated(source) {
+        if source.is_federated() {
             query = entity_configuration::build_signed_request(source, &query, &self.derive("request"), now_secs);
         }
         format!("{endpoint}{}{query}", if endpoint.contains('?') { '&' } else { '?' })

@@ -21,6 +21,8 @@ pub struct ProviderMetadata {
     pub token_endpoint: String,
     pub userinfo_endpoint: String,
     pub jwks_uri: String,
+    /// The keys of a federated provider that has no `jwks_uri`.
+    pub jwks: Value,
     pub introspection_endpoint: String,
     pub(super) end_session_endpoint: String,
     // Optional capabilities are untyped, so that a malformed one does not invalidate the document.
@@ -92,7 +94,9 @@ impl ProviderMetadata {
             ("token_endpoint", &metadata.token_endpoint),
             ("jwks_uri", &metadata.jwks_uri),
         ];
-        if let Some((name, _)) = required.into_iter().find(|(_, url)| !is_https(url)) {
+        let has_inline_keys = source.is_federated() && metadata.jwks_uri.is_empty() && metadata.jwks.is_object();
+        let is_missing = |(name, url): &(&str, &String)| !(is_https(url) || (has_inline_keys && *name == "jwks_uri"));
+        if let Some((name, _)) = required.into_iter().find(is_missing) {
             return Err(format!("the discovery document has no https URL in {name}"));
         }
         Ok(metadata)

@@ -12,6 +12,7 @@ use woad_settings::source_setting;
 
 use super::id_token::UpstreamIdentity;
 use crate::mapping::MappedUser;
+use crate::saml_sp::idps;
 use crate::source::SourceConfig;
 
 /// How long the user has to fill in the registration form or to sign in to an existing account.
@@ -98,7 +99,13 @@ impl UnlinkedIdentity {
             .map(|cookie| continuation::verify(read, realm, ContinuationKind::UpstreamIdentity, cookie, LIFETIME))
             .transpose()?
             .flatten();
-        Ok(verified.and_then(|verified| serde_json::from_slice(&verified.payload).ok()))
+        let Some(identity) = verified.and_then(|verified| serde_json::from_slice::<Self>(&verified.payload).ok())
+        else {
+            return Ok(None);
+        };
+        // The IdP may have been blocked since it authenticated the user.
+        let is_blocked = identity.is_saml && idps::is_blocked(read, realm, &identity.issuer)?;
+        Ok((!is_blocked).then_some(identity))
     }
 }
 

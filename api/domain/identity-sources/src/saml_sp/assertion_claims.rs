@@ -53,8 +53,15 @@ pub(super) fn build_claims(source: &SourceConfig, idp: &SamlIdp, assertion: &Ver
     claims.extend(extra_claims.map(|(name, value)| (name.to_owned(), value)));
     // Only the settings can make an email address verified, and in a federation only within the IdP's scopes.
     claims.remove(EMAIL_VERIFIED);
+    let is_in_listed_domain = |email: &str| {
+        let domain = email.rsplit_once('@').map_or("", |(_, domain)| domain);
+        source
+            .items(source_setting::EMAIL_DOMAINS)
+            .any(|listed| listed.trim_start_matches('@').eq_ignore_ascii_case(domain))
+    };
     if source.is_on(source_setting::FEDERATION)
-        && find_email(source, &claims).is_some_and(|email| !idp.is_email_in_scope(&email))
+        && find_email(source, &claims)
+            .is_some_and(|email| !idp.is_email_in_scope(&email) && !is_in_listed_domain(&email))
     {
         claims.insert(EMAIL_VERIFIED.to_owned(), false.into());
     }

@@ -43,13 +43,24 @@ pub(crate) fn hash(text: &str) -> [u8; 32] {
     digest(&SHA256, text.as_bytes()).as_ref().try_into().unwrap_or_default()
 }
 
+/// Returns the URL at which the source's metadata query service describes an entity, if it has such a service.
+#[must_use]
+pub fn build_query_url(source: &SourceConfig, entity_id: &str) -> Option<String> {
+    let base = Some(source.text(source_setting::MDQ_URL).trim_end_matches('/')).filter(|base| !base.is_empty())?;
+    Some(format!("{base}/entities/{}", byte_serialize(entity_id.as_bytes()).collect::<String>()))
+}
+
+/// Returns whether metadata can be fetched from a URL. Without TLS, only a signature protects it.
+pub(super) fn is_usable_url(source: &SourceConfig, url: &str) -> bool {
+    let is_signed = !source.text(source_setting::METADATA_CERTIFICATES).is_empty();
+    let is_http = url.strip_prefix("http://").is_some_and(|rest| is_https(&format!("https://{rest}")));
+    is_https(url) || (is_signed && (is_http || url.starts_with("file:///")))
+}
+
 /// Returns the feed URLs in order of precedence.
 pub(crate) fn list_urls(source: &SourceConfig) -> impl Iterator<Item = String> {
     let files = source.text(source_setting::METADATA_URLS).lines().filter_map(|line| line.split_whitespace().next());
-    let base = Some(source.text(source_setting::MDQ_URL).trim_end_matches('/')).filter(|base| !base.is_empty());
-    let queries = source.text(source_setting::IDPS).lines().filter_map(move |entity| {
-        Some(format!("{}/entities/{}", base?, byte_serialize(entity.as_bytes()).collect::<String>()))
-    });
+    let queries = source.text(source_setting::IDPS).lines().filter_map(|entity| build_query_url(source, entity));
     files.map(str::to_owned).chain(queries)
 }
 
@@ -64,8 +75,10 @@ pub fn parse_settings(source: &SourceConfig) -> Result<Vec<FeedSetting>, Invalid
     for url in list_urls(source) {
         let invalid_setting =
             |reason: &str| InvalidSettingError::new(source_setting::METADATA_URLS, format!("{reason}: {url}"));
-        if !is_https(&url) || feeds.iter().any(|candidate| candidate.url == url) {
-            return Err(invalid_setting("expected one https URL per line, without duplicates"));
+        if !is_usable_url(source, &url) || feeds.iter().any(|candidate| candidate.url == url) {
+            return Err(invalid_setting(
+                "expected one https URL per line, without duplicates; http:// and file:/// need metadata_certificates",
+            ));
         }
         let certificate_at = |word: &str| all_certificates.get(word.parse::<usize>().ok()?.checked_sub(1)?).cloned();
         let selected: Option<Vec<_>> =

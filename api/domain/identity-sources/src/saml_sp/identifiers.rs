@@ -6,9 +6,10 @@ use std::collections::BTreeSet;
 
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use raft_store_core::{AbortError, Read, Tx};
+use raft_store_core::{AbortError, ClusterLevel, Read, Tx, View};
 use serde_json::json;
 use woad_identity::authentication::session::SamlIdpSession;
+use woad_identity::users::identity_source::{SyncState, SyncStates};
 use woad_identity::users::user::{LinkedIdentity, limits};
 use woad_identity::{Caller, RecordKey as _, UserId, text, unchecked};
 use woad_saml::{NameId, SamlIdp, VerifiedAssertion, attribute};
@@ -20,11 +21,14 @@ use crate::claims::Claims;
 use crate::mapping::{MappingError, SourceAttributes};
 use crate::oidc_upstream::{UpstreamAuthentication, UpstreamIdentity};
 use crate::source::SourceConfig;
+use crate::sync_runs;
 
 /// The format under which a `NameID` without a format is stored.
 const UNSPECIFIED_NAME_ID_FORMAT: &str = "urn:oasis:names:tc:SAML:1.1:nameid-format:unspecified";
 /// The maximum number of characters of an IdP's scopes that an error lists.
 const MAX_LOGGED_SCOPE_CHARS: usize = 256;
+/// The minimum time between two records of a duplicate identifier, so that repeated sign-ins cause few writes.
+const DUPLICATE_INTERVAL_MS: u64 = 3_600_000;
 
 /// Returns the attribute name and value for an entry of `id_from`, in the form in which INDIGO IAM stores them.
 fn find_identifier<'a>(assertion: &'a VerifiedAssertion, word: &'a str) -> Option<(&'a str, &'a str)> {
@@ -54,6 +58,14 @@ pub struct ReceivedIdentifier {
     value: String,
     /// Whether the identifier can match or be linked to an account. Any identifier can show that a match is ambiguous.
     is_accepted: bool,
+    /// The users who have this identifier in any spelling.
+    holders: BTreeSet<UserId>,
+    /// Whether several users have other spellings of it, and nothing shows which of them is signing in.
+    is_contested: bool,
+}
+
+fn build_identity(issuer: &str, subject: String) -> LinkedIdentity {
+    LinkedIdentity { kind: LinkedIdentity::SAML, issuer: issuer.to_owned(), subject, ..LinkedIdentity::default() }
 }
 
 /// Returns the assertion's identifiers that `id_from` lists, in that order. An identifier outside the IdP's scopes is
@@ -61,35 +73,53 @@ pub struct ReceivedIdentifier {
 /// same applies to a name ID that is not persistent, if an earlier identifier is accepted: it may be an email address
 /// that several users have, or change with every sign-in. It is omitted if an earlier identifier is linked.
 ///
+/// An identifier that is linked only in an equivalent spelling is returned in that spelling. An exact match takes
+/// precedence, so two accounts that differ only in the spelling both keep working.
+///
 /// # Errors
 /// When storage fails.
 pub fn list_received(
-    read: &impl Read,
+    view: &View<'_>,
     source: &SourceConfig,
     idp: &SamlIdp,
     assertion: &VerifiedAssertion,
 ) -> Result<Vec<ReceivedIdentifier>, AbortError> {
+    let mut sent = Vec::new();
+    let mut exact_users = BTreeSet::new();
+    for (name, value) in source.items(source_setting::ID_FROM).filter_map(|word| find_identifier(assertion, word)) {
+        let identity = build_identity(&assertion.issuer, format!("{name}:{value}"));
+        if text::validate(&identity.subject, 1, limits::IDENTITY).is_ok() {
+            let exact =
+                unchecked::user::find_by_identity(view, &source.realm, identity.identity_key())?.map(|user| user.id());
+            exact_users.extend(exact.filter(|_| !is_unstable_name_id(assertion, name)));
+            sent.push((name, value, identity, exact.is_some()));
+        }
+    }
     let mut received: Vec<ReceivedIdentifier> = Vec::new();
     let mut has_linked = false;
-    for (name, value) in source.items(source_setting::ID_FROM).filter_map(|word| find_identifier(assertion, word)) {
-        let identity = LinkedIdentity {
-            kind: LinkedIdentity::SAML,
-            issuer: assertion.issuer.clone(),
-            subject: format!("{name}:{value}"),
-            ..LinkedIdentity::default()
-        };
-        if text::validate(&identity.subject, 1, limits::IDENTITY).is_err() {
-            continue;
-        }
+    for (name, value, identity, is_exact) in sent {
         let is_unstable = is_unstable_name_id(assertion, name);
         if is_unstable && has_linked {
             continue;
         }
-        let is_linked = unchecked::user::find_by_identity(read, &source.realm, identity.identity_key())?.is_some();
+        let equivalents = unchecked::user::find_by_equivalent_identity(view, &source.realm, &identity)?;
+        let is_in_scope = is_in_scope(source, idp, name, value);
+        let own = equivalents.iter().find(|(user, _)| exact_users.contains(&user.id()));
+        let is_undecided = !is_exact && !has_linked && own.is_none();
+        let equivalent = own.or(equivalents.first().filter(|_| is_undecided && equivalents.len() == 1));
+        let stored_subject = equivalent.filter(|_| !is_exact).map(|(_, stored)| stored.subject.clone());
+        let is_linked = is_exact || stored_subject.is_some();
         has_linked |= is_linked;
+        let identity = stored_subject.map_or(identity, |subject| build_identity(&assertion.issuer, subject));
         let is_redundant = is_unstable && received.iter().any(|earlier| earlier.is_accepted);
-        let is_accepted = is_linked || (!is_redundant && is_in_scope(source, idp, name, value));
-        let identifier = ReceivedIdentifier { identity, value: value.to_owned(), is_accepted };
+        let identifier = ReceivedIdentifier {
+            // Equivalent values have the same length.
+            value: identity.subject.get(identity.subject.len() - value.len()..).unwrap_or(value).to_owned(),
+            identity,
+            is_accepted: is_linked || (!is_redundant && is_in_scope),
+            holders: equivalents.iter().map(|(user, _)| user.id()).collect(),
+            is_contested: is_undecided && equivalents.len() > 1,
+        };
         if !received.contains(&identifier) {
             received.push(identifier);
         }
@@ -168,6 +198,9 @@ pub fn select(
     identity: &UpstreamIdentity,
     received: &[ReceivedIdentifier],
 ) -> Result<Result<LinkedIdentity, BTreeSet<UserId>>, AbortError> {
+    if let Some(contested) = received.iter().find(|sent| sent.is_contested) {
+        return Ok(Err(contested.holders.clone()));
+    }
     let mut users = BTreeSet::new();
     let mut chosen = None;
     for identifier in &identity.identifiers {
@@ -194,6 +227,27 @@ pub fn select(
     let mut more_persistent = received.iter().map(|sent| &sent.identity).take_while(|sent| *sent != identifier);
     let is_ambiguous = users.len() > 1 || more_persistent.any(has_other);
     Ok(if is_ambiguous { Err(users) } else { Ok(identifier.clone()) })
+}
+
+/// Returns whether another account has one of these identifiers in another spelling.
+#[must_use]
+pub fn has_duplicate(received: &[ReceivedIdentifier]) -> bool {
+    received.iter().any(|identifier| identifier.holders.len() > 1)
+}
+
+/// Records for the source's warnings that [`has_duplicate`] was true at a sign-in.
+///
+/// # Errors
+/// When storage fails.
+pub fn record_duplicate(tx: &mut Tx<'_>, source: &SourceConfig) -> Result<(), AbortError> {
+    let state = sync_runs::load_state(tx, source)?;
+    let now_ms = tx.now().0;
+    if tx.level() >= ClusterLevel::RELEASE_0_4 && state.duplicate_identifier_ms + DUPLICATE_INTERVAL_MS <= now_ms {
+        let state = SyncState { duplicate_identifier_ms: now_ms, ..state };
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
+        let _ = tx.put::<SyncStates>((source.realm.clone(), source.id.clone()), state)?;
+    }
+    Ok(())
 }
 
 /// Records the ambiguous accounts in the audit log.

@@ -9,19 +9,26 @@
 mod assertion_claims;
 pub mod feeds;
 pub mod identifiers;
+pub mod idp_changes;
+mod idp_rules;
+mod idp_view;
 pub mod idps;
 pub mod logout;
+pub mod on_demand;
 pub mod response;
 mod search;
 mod service_provider;
 mod settings_validation;
 pub mod store_idps;
 
+pub use idp_rules::RULE_SETTINGS;
+pub use idp_view::{ContactView, IdpPage, IdpView, find_idp_view, list_idp_views};
 pub use search::{IdpSearchIndex, IdpSummary};
+pub(crate) use service_provider::list_requirements;
 pub use service_provider::{
-    ACS_PATH, LOGOUT_PATH, build_service_provider, build_sign_in_url, entity_id, find_oldest_source, metadata_url,
-    render_metadata,
+    ACS_PATH, LOGOUT_PATH, build_discovery_url, build_service_provider, encode_request, entity_id, find_oldest_source,
+    metadata_url, render_metadata,
 };
-pub use woad_saml::{LocalSp, ReceivedMessage, SamlError, SamlIdp, SamlKeyPairs, VerifiedAssertion};
+pub use woad_saml::{EncodedRequest, LocalSp, ReceivedMessage, SamlError, SamlIdp, SamlKeyPairs, VerifiedAssertion};
 
-pub(crate) use settings_validation::{validate_metadata, validate_settings};
+pub(crate) use settings_validation::{validate_level, validate_metadata, validate_settings};

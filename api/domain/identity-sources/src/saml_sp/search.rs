@@ -7,9 +7,8 @@ use unicode_normalization::char::is_combining_mark;
 use url::Url;
 use woad_identity::text::fold;
 use woad_saml::SamlIdp;
+use woad_saml::category::HIDE_FROM_DISCOVERY;
 
-/// IdPs in this category are not offered in the search, but a direct link to them still works.
-const HIDE_FROM_DISCOVERY: &str = "http://refeds.org/category/hide-from-discovery";
 /// The maximum number of words used from a query, and the maximum number indexed per IdP.
 const MAX_WORDS: (usize, usize) = (8, 200);
 
@@ -28,7 +27,7 @@ impl IdpSummary {
     /// Creates the summary of an IdP.
     #[must_use]
     pub fn from_idp(idp: &SamlIdp) -> Self {
-        let sign_in_host = || Url::parse(&idp.sign_in_url).ok()?.host_str().map(str::to_owned);
+        let sign_in_host = || Url::parse(idp.any_sign_in_url()).ok()?.host_str().map(str::to_owned);
         let domain = idp.scopes.iter().find(|scope| !scope.starts_with('/')).cloned().or_else(sign_in_host);
         Self {
             entity_id: idp.entity_id.clone(),

@@ -1,11 +1,15 @@
 //! Woad as a SAML service provider. Each SAML identity source has its own entity ID and key, and all of them use INDIGO
 //! IAM's endpoint paths.
 
-use raft_store_core::{AbortError, Read};
-use woad_identity::realms::realm::Realm;
+use raft_store_core::{AbortError, Read, StoredRecord};
+use url::Url;
+use woad_identity::protocols::entity_info;
+use woad_identity::realms::realm::{Realm, Realms};
 use woad_identity::tokens::discovery;
 use woad_identity::{RealmId, SourceId};
-use woad_saml::{AuthnRequest, LocalSp, NameId, SamlIdp, SamlKeyPairs, attribute};
+use woad_saml::{
+    AuthnRequest, EncodedRequest, LocalSp, NameId, SamlError, SamlIdp, SamlKeyPairs, SpRequirements, attribute,
+};
 use woad_settings::source_setting::{self, SourceKind};
 
 use crate::mapping::UserMapping;
@@ -63,14 +67,50 @@ pub fn find_oldest_source(read: &impl Read, realm: &RealmId) -> Result<Option<So
     Ok(sources.min_by_key(|stored| stored.row.created_ms).map(|stored| stored.key.1))
 }
 
-/// Renders the service provider metadata under the organisation's name. It requests the attributes that the settings
-/// use.
+fn discovery_response_url(realm: &Realm, source: &SourceConfig) -> String {
+    discovery::endpoint_url(&realm.issuer, &format!("/login/with/{}/discovered", source.id))
+}
+
+/// Returns the URL of the source's external discovery service, if it has one. The service returns the user's choice
+/// together with `state`, which is a query string (Identity Provider Discovery Service Protocol §2.4.1).
 #[must_use]
-pub fn render_metadata(sp: &LocalSp<'_>, realm: &Realm, mapping: &UserMapping, organisation: &str) -> String {
-    let mut requested: Vec<_> = mapping.referenced_names().into_iter().filter_map(attribute::find_known).collect();
-    requested.sort_by_key(|candidate| candidate.name);
-    requested.dedup();
-    sp.render_metadata(organisation, &realm.privacy_url, &requested)
+pub fn build_discovery_url(realm: &Realm, source: &SourceConfig, state: &str) -> Option<String> {
+    let mut url = Url::parse(source.text(source_setting::DISCOVERY_URL)).ok()?;
+    let separator = if state.is_empty() { "" } else { "?" };
+    let return_url = format!("{}{separator}{state}", discovery_response_url(realm, source));
+    url.query_pairs_mut().append_pair("entityID", &entity_id(realm, source)).append_pair("return", &return_url);
+    Some(url.into())
+}
+
+/// Lists what the metadata asks of IdPs and discovery services: above all, the attributes that the settings use.
+pub(crate) fn list_requirements(realm: &Realm, mapping: &UserMapping) -> SpRequirements<'static> {
+    let source = mapping.source();
+    let mut required: Vec<&str> = source.items(source_setting::REQUIRED_ATTRIBUTES).collect();
+    if required.is_empty() {
+        required.extend(source.items(source_setting::USER_NAME_FROM).take(1).chain(mapping.essential_names()));
+    }
+    let required: Vec<_> = required.into_iter().filter_map(attribute::find_known).collect();
+    let used = mapping.referenced_names().into_iter().filter_map(attribute::find_known);
+    let mut attributes: Vec<_> = used.chain(required.clone()).map(|known| (known, required.contains(&known))).collect();
+    attributes.sort_by_key(|(known, _)| known.name);
+    attributes.dedup();
+    let has_discovery = !source.text(source_setting::DISCOVERY_URL).is_empty();
+    SpRequirements { attributes, discovery_response_url: has_discovery.then(|| discovery_response_url(realm, source)) }
+}
+
+/// Renders the service provider metadata.
+///
+/// # Errors
+/// When storage fails.
+pub fn render_metadata(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    mapping: &UserMapping,
+    keys: &SamlKeyPairs,
+) -> Result<String, AbortError> {
+    let source = mapping.source();
+    let info = entity_info::load(read, realm, source.text(source_setting::OWN_CATEGORIES))?;
+    Ok(build_service_provider(&realm.row, source, keys).render_metadata(&info, &list_requirements(&realm.row, mapping)))
 }
 
 /// Returns the authentication context classes to request, in order of preference. When a second factor is needed, an
@@ -85,17 +125,19 @@ fn list_requested_contexts<'a>(source: &'a SourceConfig, login_state: &UpstreamL
     classes
 }
 
-/// Builds the URL to which the browser is redirected to sign in. `destination` is the same as for
+/// Builds the authentication request that the browser takes to the IdP. `destination` is the same as for
 /// [`UpstreamLoginState::new`].
-#[must_use]
-pub fn build_sign_in_url(
+///
+/// # Errors
+/// When the request cannot be signed.
+pub fn encode_request(
     sp: &LocalSp<'_>,
     source: &SourceConfig,
     idp: &SamlIdp,
     login_state: &UpstreamLoginState,
     destination: &str,
     now_secs: u64,
-) -> String {
+) -> Result<EncodedRequest, SamlError> {
     let request = AuthnRequest {
         id: &login_state.request_id(&idp.entity_id),
         force_authn: login_state.forces_login,
@@ -106,6 +148,7 @@ pub fn build_sign_in_url(
         },
         authn_contexts: list_requested_contexts(source, login_state),
         relay_state: if login_state.continuation("") == destination { "" } else { destination },
+        prefers_post: source.text(source_setting::REQUEST_BINDING) == "post",
     };
-    sp.build_sign_in_url(idp, &request, now_secs)
+    sp.encode_request(idp, &request, now_secs)
 }

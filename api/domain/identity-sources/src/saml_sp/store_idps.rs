@@ -13,6 +13,7 @@ use woad_settings::source_setting::{self, SourceKind};
 
 use super::feeds::{self, hash};
 use super::idps::to_record;
+use super::on_demand;
 use crate::source::SourceConfig;
 use crate::sync_runs::{self, SyncPlan};
 
@@ -56,7 +57,7 @@ fn put_state(tx: &mut Tx<'_>, source: &SourceConfig, state: SyncState) -> Result
     Ok(())
 }
 
-fn bump_generation_if_written(tx: &mut Tx<'_>, source: &SourceConfig) -> Result<(), AbortError> {
+pub(super) fn bump_generation_if_written(tx: &mut Tx<'_>, source: &SourceConfig) -> Result<(), AbortError> {
     if tx.has_written() { put_state(tx, source, sync_runs::load_state(tx, source)?) } else { Ok(()) }
 }
 
@@ -173,7 +174,8 @@ pub fn finish(
 
 fn is_orphan(read: &impl Read, (realm, source_id, feed, _): &IdpKey) -> Result<bool, AbortError> {
     let Some(stored) = woad_identity::users::identity_source::get(read, realm, source_id)? else { return Ok(true) };
-    Ok(!feeds::list_urls(&SourceConfig::from_stored(&stored)?).any(|url| hash(&url) == *feed))
+    let source = SourceConfig::from_stored(&stored)?;
+    Ok(!feeds::list_urls(&source).map(|url| hash(&url)).chain(on_demand::cache_hash(&source)).any(|used| used == *feed))
 }
 
 /// Returns a batch of records from a feed that no identity source lists any more. The result is empty if there are

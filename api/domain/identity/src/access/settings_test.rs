@@ -13,7 +13,7 @@ use crate::testing::{root, vo};
 use crate::tokens::token::testing::TokenFixture;
 
 /// The settings that administrators may change without an operator.
-const ADMINISTRATOR_SETTINGS: [&str; 28] = [
+const ADMINISTRATOR_SETTINGS: [&str; 36] = [
     "second_factor_for",
     "second_factor_groups",
     "trusted_device_days",
@@ -42,6 +42,14 @@ const ADMINISTRATOR_SETTINGS: [&str; 28] = [
     "mail_language",
     "profile_fields",
     "editable_fields",
+    "operator_name",
+    "operator_url",
+    "service_description",
+    "information_url",
+    "technical_contact",
+    "security_contact",
+    "administrative_contact",
+    "saml_idp_categories",
 ];
 
 /// Builds one patch per changeable realm setting, with the setting's current value.

@@ -51,7 +51,7 @@ const DECLARATIONS: &[(TargetKind, OnDelete, &[TableId])] = &[
     (Group, Invalidate, &[t::GROUP_BINDINGS, t::REVIEWS, t::REVIEW_ITEMS, t::SCHEDULED_EVENTS, t::APPLIED_ITEMS]),
     (Client, Cascade, &[t::CLIENTS, t::EXCHANGE_POLICIES, t::SUBSCRIPTIONS, t::POLICY_SETS, t::POLICY_VERSIONS]),
     (Client, Cascade, &[t::CLIENT_OWNERS, t::REGISTRATIONS, t::SAML_ENTITIES, t::EXPIRIES, t::CLAIM_SETS]),
-    (Client, Cascade, &[t::CLIENT_LOGOS]),
+    (Client, Cascade, &[t::CLIENT_LOGOS, t::SAML_CLIENT_PROBLEMS]),
     (Client, Invalidate, &[t::ROLE_CATALOGUES, t::ROLE_ASSIGNMENTS, t::ROLE_PROPOSALS, t::POLICY_FILES]),
     (Client, Invalidate, &[t::CODES, t::DEVICE_CODES, t::PUSHED_REQUESTS, t::REFRESH_FAMILIES, t::CONSENTS]),
     (Client, Invalidate, &[t::SESSION_CLIENTS, t::LAST_USES, t::CLIENT_USES, t::CLIENT_STATS]),
@@ -68,6 +68,7 @@ const DECLARATIONS: &[(TargetKind, OnDelete, &[TableId])] = &[
     (Scope, Invalidate, &[t::APPLIED_ITEMS]),
     (IdentitySource, Restrict, &[t::USERS]),
     (IdentitySource, Cascade, &[t::IDENTITY_SOURCES, t::ORGANISATIONS, t::SCIM_KEYS, t::SYNCHRONISATIONS]),
+    (IdentitySource, Cascade, &[t::SAML_SP_KEYS]),
     (IdentitySource, Invalidate, &[t::GROUP_BINDINGS, t::SAML_IDPS, t::APPLIED_ITEMS]),
     // A successor gets these groups only if an administrator sets its `group_parent` to their parent.
     (IdentitySource, Keep, &[t::GROUPS]),
@@ -106,7 +107,7 @@ mod tests {
         t::EVENT_REMAINS, t::DAILY_STATS, t::SECOND_FACTORS, t::PENDING_AUTHENTICATOR_APPS, t::USED_CHALLENGES, t::IMPORTS,
         t::POSTED_RESPONSES, t::SAML_NAME_IDS, t::SAML_KEYS, t::FEDERATION_KEYS, t::DELIVERY_CURSORS, t::PROVISIONED_USERS,
         t::ERASED_SUBJECTS, t::REVERTED_RESTRICTIONS, t::QUEUE_LIMITS, t::INCARNATION_TAGS, t::ERASURE_NOTICES,
-        t::RECENT_DELIVERIES, t::REJECTED_EVENTS,
+        t::RECENT_DELIVERIES, t::REJECTED_EVENTS, t::SAML_REJECTIONS,
     ];
 
     #[test]

@@ -17,8 +17,8 @@ use crate::lifecycle::deletion_request::{DeletionRequest, DeletionRequests};
 use crate::lifecycle::group_request::{GroupRequest, GroupRequestState, GroupRequests};
 use crate::lifecycle::invitation::{Invitation, Invitations};
 use crate::lifecycle::registration::{RegistrationRequest, RegistrationRequests, RequestStatus};
+use crate::protocols::federation_key::{self, FederationEntity};
 use crate::protocols::oauth::authorize::testing::ANNA;
-use crate::protocols::{openid_federation, saml_idp};
 use crate::realms::realm::{self, RealmPatch, SettingsPatch};
 use crate::testing::{START, TestRealm, id, root, vo};
 use crate::tokens::consent::{Consent, ConsentEntry, Consents};
@@ -68,13 +68,13 @@ fn keys_that_partners_hold_come_from_the_last_state() {
     let restore_point = fork_restore_point(&last);
     let later_realm = RealmId::parse("later").unwrap();
     let store_keys = |tx: &mut Tx<'_>, realm: &RealmId| {
-        let _ = saml_idp::store_key_if_absent(tx, realm, "key").unwrap();
-        let _ = openid_federation::store_key_if_absent(tx, realm, b"key").unwrap();
+        let _ = federation_key::store_first_key(tx, realm, &FederationEntity::SamlIdp, b"key").unwrap();
+        let _ = federation_key::store_first_key(tx, realm, &FederationEntity::OpenIdFederation, b"key").unwrap();
     };
     last.commit(|tx| [vo(), later_realm.clone()].iter().for_each(|realm| store_keys(tx, realm)));
     let new = restore(&restore_point, &last, find_revocations(&restore_point, &last));
     let read_keys = |fixture: &TestRealm, realm| {
-        (get::<saml_idp::SamlKeys>(fixture, realm), get::<openid_federation::FederationKeys>(fixture, realm))
+        (get::<federation_key::SamlKeys>(fixture, realm), get::<federation_key::FederationKeys>(fixture, realm))
     };
     let realm = vo();
     assert!(

@@ -244,6 +244,9 @@ const EVENTS: &[(&str, EventEffect)] = &[
     ("invitation_link.revoke", Harmless),
     ("invitation_link.use", Harmless),
     // Revoked keys are found by comparing the states.
+    ("federation_key.add", Harmless),
+    ("federation_key.promote", Harmless),
+    ("federation_key.retire", Harmless),
     ("key.activate", Harmless),
     ("key.allow_eddsa", Harmless),
     ("key.import", Harmless),

@@ -176,6 +176,9 @@ pub(crate) fn scrub_realm(StoredRecord { row, .. }: StoredRecord<Realms>, _: u64
         support_mail: String::new(),
         support_url: String::new(),
         requests_mail: String::new(),
+        technical_contact: String::new(),
+        security_contact: String::new(),
+        administrative_contact: String::new(),
         // No user of the copy has a second factor, or can receive the email needed to add a factor.
         second_factor_for: 0,
         second_factor_groups: String::new(),

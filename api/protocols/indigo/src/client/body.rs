@@ -172,15 +172,7 @@ impl SaveClientRequest {
         // sent back.
         let resolve_lifetime =
             |new: LifetimeSeconds, old: u32, defaults| Some(if old == 0 && new.0 == defaults { 0 } else { new.0 });
-        let has_offline_scope =
-            |scopes: &str| scopes.split_whitespace().any(|scope| scope == OFFLINE_SCOPE_AND_GRANT.0);
-        let mut grants = self.grant_types.0;
-        if has_offline_scope(&self.scope)
-            && !has_offline_scope(&old.scope)
-            && !grants.iter().any(|grant| grant == OFFLINE_SCOPE_AND_GRANT.1)
-        {
-            grants.push(OFFLINE_SCOPE_AND_GRANT.1.to_owned());
-        }
+        let grants = add_refresh_grant(self.grant_types.0, &self.scope, &old.scope);
         let has_jwks_uri = self.jwks_uri.as_ref().is_some_and(|uri| !uri.is_empty());
         let challenge = Some(self.code_challenge_method).filter(|method| method != "optional");
         ClientPatch {
@@ -248,6 +240,11 @@ impl SaveClientRequest {
             allows_forward_references: false,
             locks_named_fields: false,
             saml_metadata: None,
+            saml_metadata_url: None,
+            saml_entity_id: None,
+            saml_acs_url: None,
+            resets_saml_logout_uri: false,
+            is_saml_metadata_fetched: false,
             metadata_document: None,
             saml_name_id: None,
             saml_attributes: None,
@@ -268,4 +265,17 @@ impl SaveClientRequest {
             tls_client_auth_san_email: self.tls_client_auth_san_email,
         }
     }
+}
+
+/// Adds the refresh token grant when a client gains the scope for offline access.
+fn add_refresh_grant(mut grants: Vec<String>, new_scopes: &str, old_scopes: &str) -> Vec<String> {
+    let (offline_scope, refresh_grant) = OFFLINE_SCOPE_AND_GRANT;
+    let has_offline_scope = |scopes: &str| scopes.split_whitespace().any(|scope| scope == offline_scope);
+    if has_offline_scope(new_scopes)
+        && !has_offline_scope(old_scopes)
+        && !grants.iter().any(|grant| grant == refresh_grant)
+    {
+        grants.push(refresh_grant.to_owned());
+    }
+    grants
 }

@@ -9,8 +9,8 @@ use serde_json::{Value, json};
 use woad_http::services::RandomError;
 use woad_http::{RequestContext, Services};
 use woad_identity::clients::client::registration::{
-    ChainStatus, FederationMember, RegisteredClient, RegistrationError, ResolutionCause, build_member_defaults,
-    load_chain_status, register_member,
+    ChainStatus, ClientMetadata, FederationMember, RegisteredClient, RegistrationError, ResolutionCause,
+    build_member_defaults, load_chain_status, register_member,
 };
 use woad_identity::clients::client::{Assertion, ClientSecret, KeySet, RequestObject};
 use woad_identity::protocols::openid_federation::{TrustAnchor, is_entity_id};
@@ -132,7 +132,11 @@ async fn store_member(
     })?;
     let member = FederationMember {
         id: id.clone(),
-        metadata,
+        metadata: ClientMetadata {
+            is_federated: true,
+            sector_redirect_uris: resolved.sector_redirect_uris.clone(),
+            ..metadata
+        },
         anchor: resolved.chain.anchor().to_owned(),
         expires_at: resolved.expires_at,
         cause,

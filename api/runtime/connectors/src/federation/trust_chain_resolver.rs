@@ -7,6 +7,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use http::header::ACCEPT;
 use http::{HeaderMap, HeaderValue, Method, StatusCode};
+use serde_json::Value;
 use woad_identity::protocols::openid_federation::TrustAnchor;
 use woad_identity::text::to_single_line;
 use woad_identity_sources::federation::{EntityStatement, JsonObject, TrustChain, configuration_url};
@@ -41,8 +42,10 @@ pub(crate) struct EntityRequirements<'a> {
 pub(crate) struct ResolvedEntity {
     pub(crate) chain: TrustChain,
     pub(crate) metadata: JsonObject,
-    /// The time at which the chain or one of the trust marks expires.
+    /// The time at which the chain, one of the trust marks or the signed key set expires.
     pub(crate) expires_at: u64,
+    /// The redirect URIs that the entity's `sector_identifier_uri` lists, if it asks for pairwise subjects there.
+    pub(crate) sector_redirect_uris: Option<Vec<String>>,
 }
 
 /// The paths from one entity that have not been tried yet.
@@ -202,7 +205,7 @@ impl<'a> TrustChainResolver<'a> {
         chain: TrustChain,
         requirements: EntityRequirements<'_>,
     ) -> Result<ResolvedEntity, String> {
-        let metadata = chain.resolve_metadata(requirements.entity_type, requirements.defaults)?;
+        let mut metadata = chain.resolve_metadata(requirements.entity_type, requirements.defaults)?;
         let mut expires_at = chain.expires_at();
         for kind in requirements.trust_marks.split_whitespace() {
             let mark_expiry = self.find_trust_mark_expiry(&chain, kind, requirements.anchors).await;
@@ -210,7 +213,26 @@ impl<'a> TrustChainResolver<'a> {
                 format!("the entity has no trust mark {kind} that is valid under {}", chain.anchor())
             })?);
         }
-        Ok(ResolvedEntity { chain, metadata, expires_at })
+        if let Some(url) = metadata.get("signed_jwks_uri").and_then(Value::as_str)
+            && !metadata.contains_key("jwks")
+            && !metadata.contains_key("jwks_uri")
+        {
+            let (keys, keys_expire_at) = chain.verify_signed_jwks(&self.fetch(url).await?, self.now_secs)?;
+            metadata.insert("jwks".to_owned(), keys);
+            expires_at = expires_at.min(keys_expire_at);
+        }
+        let sector_redirect_uris = self.fetch_sector(&metadata).await?;
+        Ok(ResolvedEntity { chain, metadata, expires_at, sector_redirect_uris })
+    }
+
+    async fn fetch_sector(&mut self, metadata: &JsonObject) -> Result<Option<Vec<String>>, String> {
+        let text = |name| metadata.get(name).and_then(Value::as_str).filter(|text| !text.is_empty());
+        let (Some("pairwise"), Some(url)) = (text("subject_type"), text("sector_identifier_uri")) else {
+            return Ok(None);
+        };
+        serde_json::from_str(&self.fetch(url).await?)
+            .map(Some)
+            .map_err(|_| format!("{url} is not a JSON array of URIs"))
     }
 
     /// Returns the first trust chain under which the entity meets the requirements. `configuration` is the entity's

@@ -24,7 +24,7 @@ type FormParams = Vec<(&'static str, String)>;
 
 /// Signs a JWT with these claims using our private key: RS256 or ES256, depending on the key.
 fn sign_jwt(source: &SourceConfig, claims: &Value) -> Option<String> {
-    if entity_configuration::is_federated(source) {
+    if source.is_federated() {
         return entity_configuration::parse_client_key(source)?.sign("JWT", claims);
     }
     let der = PrivatePkcs8KeyDer::from_pem_slice(source.secret(source_setting::PRIVATE_KEY).as_bytes()).ok()?;

@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 use serde_json::Value;
 use woad_identity::clients::client::KeySet;
 use woad_identity::protocols::openid_federation::TrustAnchor;
-use woad_identity_sources::federation::{PROVIDER_ENTITY_TYPE, entity_configuration};
+use woad_identity_sources::federation::PROVIDER_ENTITY_TYPE;
 use woad_identity_sources::oidc_upstream::{ProviderMetadata, discovery_url};
 use woad_identity_sources::source_setting;
 use woad_outgoing::RequestPurpose;
@@ -99,7 +99,7 @@ impl SourceConnector {
 
     /// Fetches the provider's current metadata, bypassing the cache.
     pub(crate) async fn discover(&self) -> Result<ProviderMetadata, ConnectorError> {
-        if entity_configuration::is_federated(self.source()) {
+        if self.source().is_federated() {
             return self.resolve_federated_metadata().await;
         }
         let Some(url) = discovery_url(self.source()) else { return Ok(ProviderMetadata::from_settings(self.source())) };
@@ -154,11 +154,16 @@ impl SourceConnector {
 
     /// Fetches and caches the provider's current keys.
     pub(crate) async fn fetch_keys(&self, metadata: &ProviderMetadata) -> Result<Arc<KeySet>, ConnectorError> {
-        let keys = KeySet::parse(&String::from_utf8_lossy(&self.fetch_document(&metadata.jwks_uri).await?));
-        let keys =
-            Arc::new(keys.map_err(|reason| {
-                ConnectorError::BadResponse(format!("the key set at {} {reason}", metadata.jwks_uri))
-            })?);
+        let (document, origin) = if metadata.jwks_uri.is_empty() {
+            // The keys are part of the federation metadata, of which `metadata` may be an old copy.
+            (Box::pin(self.discover()).await?.jwks.to_string(), "in the federation metadata".to_owned())
+        } else {
+            let document = self.fetch_document(&metadata.jwks_uri).await?;
+            (String::from_utf8_lossy(&document).into_owned(), format!("at {}", metadata.jwks_uri))
+        };
+        let keys = KeySet::parse(&document)
+            .map_err(|reason| ConnectorError::BadResponse(format!("the key set {origin} {reason}")));
+        let keys = Arc::new(keys?);
         *self.discovery.keys.lock() = Some((Instant::now(), Arc::clone(&keys)));
         Ok(keys)
     }

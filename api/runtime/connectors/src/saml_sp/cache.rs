@@ -1,41 +1,61 @@
 //! The state that a node keeps for a SAML identity source between requests: our keys, and the search index of its IdPs.
 
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
-use raft_store_core::{Freshness, View};
+use raft_store_core::{AbortError, Freshness, Read, Revision, StoredRecord, View};
 use tokio::sync::Mutex;
-use woad_identity::realms::realm::Realm;
-use woad_identity_sources::saml_sp::{self, IdpSearchIndex, LocalSp, SamlKeyPairs, idps};
-use woad_identity_sources::source_setting;
+use woad_identity::protocols::federation_key::{FederationEntity, KeyRing};
+use woad_identity::realms::realm::Realms;
+use woad_identity_sources::saml_sp::{self, IdpSearchIndex, SamlKeyPairs, idps};
 
+use super::failed_queries::FailedQueries;
 use crate::connector::SourceConnector;
 use crate::context::SourceRequestContext;
 use crate::error::ConnectorError;
 
 /// A search index with the [version](idps::version) of the IdPs in it.
-type VersionedIndex = ((u64, usize), Arc<IdpSearchIndex>);
+type VersionedIndex = (idps::IdpSetVersion, Arc<IdpSearchIndex>);
 
 /// The parsed key pairs and the IdP search index of a SAML identity source.
 #[derive(Default)]
 pub(crate) struct SamlCache {
-    keys: OnceLock<Option<SamlKeyPairs>>,
+    /// The keys, with the revision of their record if a rollover has replaced those in the settings.
+    keys: parking_lot::Mutex<Option<(Option<Revision>, Arc<SamlKeyPairs>)>>,
+    pub(super) failed_queries: FailedQueries,
     /// Locked while the index is built, so that concurrent requests share the result.
     index: Mutex<Option<VersionedIndex>>,
 }
 
 impl SourceConnector {
-    /// Returns the service provider that we act as towards the source's IdPs, or `None` if it is not a SAML source.
-    #[must_use]
-    pub fn service_provider(&self, realm: &Realm) -> Option<LocalSp<'_>> {
-        let keys =
-            self.saml.keys.get_or_init(|| SamlKeyPairs::parse(self.source().secret(source_setting::SAML_KEY)).ok());
-        Some(saml_sp::build_service_provider(realm, self.source(), keys.as_ref()?))
+    /// Returns the keys of our service provider, or `None` if this is not a SAML source. `read` must be the view from
+    /// which this connector was obtained.
+    ///
+    /// # Errors
+    /// When storage fails, or this node is sealed.
+    pub fn load_sp_keys(&self, read: &impl Read) -> Result<Option<Arc<SamlKeyPairs>>, AbortError> {
+        let source = self.source();
+        let revision = KeyRing::load_sp_revision(read, &source.realm, &source.id)?;
+        let cached = self.saml.keys.lock().clone();
+        if let Some((_, keys)) = cached.filter(|(cached_revision, _)| *cached_revision == revision) {
+            return Ok(Some(keys));
+        }
+        let entity = FederationEntity::SamlSp(source.id.clone());
+        let Some(ring) = KeyRing::load(read, &source.realm, &entity)? else { return Ok(None) };
+        let keys = Arc::new(ring.to_saml_keys()?);
+        *self.saml.keys.lock() = Some((revision, Arc::clone(&keys)));
+        Ok(Some(keys))
     }
 
-    /// Returns our service provider metadata with the organisation's name, or `None` if this is not a SAML source.
-    #[must_use]
-    pub fn sp_metadata(&self, realm: &Realm, organisation: &str) -> Option<String> {
-        Some(saml_sp::render_metadata(&self.service_provider(realm)?, realm, &self.mapping, organisation))
+    /// Returns our service provider metadata, or `None` if this is not a SAML source.
+    ///
+    /// # Errors
+    /// When storage fails, or this node is sealed.
+    pub fn render_sp_metadata(
+        &self,
+        read: &impl Read,
+        realm: &StoredRecord<Realms>,
+    ) -> Result<Option<String>, AbortError> {
+        self.load_sp_keys(read)?.map(|keys| saml_sp::render_metadata(read, realm, &self.mapping, &keys)).transpose()
     }
 
     /// Returns the search index of the source's IdPs, as this replica has them.

@@ -34,6 +34,11 @@ pub async fn handle_response(
         };
         let (received, idp, now_ms) =
             source_context.view(Freshness::Linearizable, read).await?.ok_or(CallbackError::IssuerMismatch)?;
+        if identifiers::has_duplicate(&received) {
+            source_context
+                .transact(source, WriteMode::Commit, |tx, _| identifiers::record_duplicate(tx, source))
+                .await?;
+        }
         let (mut identity, attributes) =
             identifiers::map_assertion(source, &idp, assertion, &received, login_state.mfa_requested)?;
         match source_context

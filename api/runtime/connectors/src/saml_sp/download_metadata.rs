@@ -1,4 +1,5 @@
-//! Downloads SAML metadata: completely into a file for a load, or only its beginning for a connection test.
+//! Downloads SAML metadata: into a file for a load, into memory if it describes one entity, or only its beginning for a
+//! connection test.
 
 use std::fs::File;
 use std::path::Path;
@@ -6,14 +7,19 @@ use std::path::Path;
 use bytes::Bytes;
 use futures::TryFutureExt as _;
 use futures::future::try_join_all;
+use raft_store_core::Freshness;
 use tokio::io::AsyncWriteExt as _;
 use tokio::sync::mpsc;
+use woad_identity::users::identity_source::MetadataFeed;
 use woad_identity_sources::saml_sp::feeds::{self, FeedSetting};
+use woad_identity_sources::saml_sp::on_demand;
 use woad_identity_sources::source_setting;
-use woad_outgoing::TlsOverrides;
+use woad_identity_sources::sync_runs;
+use woad_outgoing::{FetchError, OutgoingClient, RequestPurpose, TlsOverrides};
 use woad_saml::metadata;
 
 use crate::connector::SourceConnector;
+use crate::context::SourceRequestContext;
 use crate::error::ConnectorError;
 
 /// The maximum size of a metadata document: several times that of eduGAIN.
@@ -26,7 +32,7 @@ const CHANNEL_CAPACITY: usize = 4;
 impl SourceConnector {
     async fn stream_metadata(&self, url: &str, chunks: mpsc::Sender<Bytes>) -> Result<(), ConnectorError> {
         let trust = TlsOverrides { certificates: self.source().text(source_setting::CERTIFICATE), identity: "" };
-        Ok(self.outgoing()?.fetch_saml_metadata(url, trust, chunks).await?)
+        Ok(self.outgoing()?.fetch_saml_metadata(RequestPurpose::Metadata, url, trust, chunks).await?)
     }
 }
 
@@ -50,7 +56,35 @@ pub(super) async fn to_temp_file(connector: &SourceConnector, url: &str, dir: &P
     Ok(file.into_std().await)
 }
 
-async fn test_feed(connector: &SourceConnector, feed: &FeedSetting, now_secs: u64) -> Result<(), ConnectorError> {
+/// Downloads a document of at most `max_bytes`.
+pub(crate) async fn to_memory(
+    outgoing: &OutgoingClient,
+    purpose: RequestPurpose,
+    url: &str,
+    certificates: &str,
+    max_bytes: usize,
+) -> Result<Vec<u8>, FetchError> {
+    let (sender, mut chunks) = mpsc::channel::<Bytes>(CHANNEL_CAPACITY);
+    let reading = async move {
+        let mut document = Vec::new();
+        while let Some(chunk) = chunks.recv().await {
+            document.extend_from_slice(&chunk);
+            if document.len() > max_bytes {
+                return Err(FetchError::TooLarge(max_bytes / 1024, None));
+            }
+        }
+        Ok(document)
+    };
+    let trust = TlsOverrides { certificates, identity: "" };
+    Ok(tokio::try_join!(outgoing.fetch_saml_metadata(purpose, url, trust, sender), reading)?.1)
+}
+
+async fn test_feed(
+    connector: &SourceConnector,
+    feed: &FeedSetting,
+    stored: Option<&MetadataFeed>,
+    now_secs: u64,
+) -> Result<(), ConnectorError> {
     let (sender, mut chunks) = mpsc::channel::<Bytes>(CHANNEL_CAPACITY);
     let reading = async move {
         let mut prefix = Vec::new();
@@ -69,7 +103,7 @@ async fn test_feed(connector: &SourceConnector, feed: &FeedSetting, now_secs: u6
         metadata::verify_head(&prefix[..], &feed.certificates, now_secs)?
     };
     let source = connector.source();
-    feeds::check_dates(source, None, valid_until).map_err(|error| ConnectorError::BadResponse(error.to_string()))?;
+    feeds::check_dates(source, stored, valid_until).map_err(|error| ConnectorError::BadResponse(error.to_string()))?;
     if !is_complete || source.is_on(source_setting::FEDERATION) || !source.text(source_setting::IDPS).is_empty() {
         return Ok(());
     }
@@ -77,12 +111,20 @@ async fn test_feed(connector: &SourceConnector, feed: &FeedSetting, now_secs: u6
 }
 
 /// Checks that each feed returns metadata with the expected signature. Only the beginning of a large feed is fetched.
-pub(crate) async fn test_feeds(connector: &SourceConnector, now_secs: u64) -> Result<(), ConnectorError> {
+pub(crate) async fn test_feeds(
+    context: &SourceRequestContext<'_>,
+    connector: &SourceConnector,
+    now_secs: u64,
+) -> Result<(), ConnectorError> {
+    if on_demand::is_enabled(connector.source()) {
+        connector.test_query_service().await?;
+    }
+    let state = context.view(Freshness::Linearizable, |view| sync_runs::load_state(view, connector.source())).await?;
     let feeds = feeds::parse_settings(connector.source())?;
     let mut tests = Vec::new();
     for feed in &feeds {
         tests.push(
-            test_feed(connector, feed, now_secs)
+            test_feed(connector, feed, state.feeds.iter().find(|stored| stored.url == feed.url), now_secs)
                 .map_err(|error| ConnectorError::Server(feed.url.clone(), Box::new(error))),
         );
     }

@@ -94,8 +94,9 @@ fn derive_id(request: &AuthenticatedRequest, read: &impl Read, name: &str) -> Re
 fn is_resubmission(existing: &Client, fields: &ClientPatch, now: Timestamp) -> bool {
     let has_same_target = match (&existing.saml, &fields.saml_metadata) {
         (Some(saml), Some(metadata)) => metadata.contains(&saml.service_provider.entity_id),
+        (Some(saml), None) => fields.saml_entity_id.as_ref() == Some(&saml.service_provider.entity_id),
         (None, None) => existing.redirect_uris == fields.redirect_uris.as_deref().unwrap_or_default(),
-        _ => false,
+        (None, Some(_)) => false,
     };
     has_same_target
         && fields.client_name.as_ref() == Some(&existing.client_name)

@@ -1,4 +1,4 @@
-//! `/applications/new/saml`: creates a client from its SAML metadata.
+//! `/applications/new/saml`: creates a client from its SAML metadata, or from an entity ID and a URL.
 
 use askama::Template;
 use axum::response::Response;
@@ -62,7 +62,6 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         let build_input = |setting: ClientSetting| {
             let mut input = setting.input(request.lang(), &setting.value(&defaults, profile));
             if setting.matches_field("saml_metadata") {
-                input.required = true;
                 input.hint = request.lang().text("clients-saml-metadata-new-hint");
             }
             FormInput { original_value: None, ..input }.with_submitted(request.form())
@@ -111,8 +110,17 @@ pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Respo
             return render(&request, FormErrors::single(setting.id(), lang.text(setting.parse_error_key()))).await;
         }
     }
-    let fields: ClientPatch =
+    let is_described = ["saml_metadata_url", "saml_entity_id", "saml_acs_url"]
+        .iter()
+        .any(|name| fields.get(*name).is_some_and(|value| value != ""));
+    // Without any description, the empty metadata is rejected.
+    fields
+        .retain(|name, value| value != "" || !name.starts_with("saml_") || (name == "saml_metadata" && !is_described));
+    let mut fields: ClientPatch =
         serde_json::from_value(Value::Object(fields)).map_err(|_| request.page.fail(PageErrorKind::BadRequest))?;
+    if let Err(errors) = super::saml::fetch_metadata(&request, &settings, &mut fields).await? {
+        return render(&request, errors).await;
+    }
     let unused = ClientSecret::from_random(&request.page.random()?);
     match client_id::create_client(&request, &fields, &unused).await? {
         Ok((id, _)) => {

@@ -145,7 +145,9 @@ impl EditableClient {
             ("client_name", _) => lang.text("client-form-wrong-name"),
             ("client_uri" | "policy_uri" | "tos_uri", _) => lang.text("client-form-wrong-home"),
             ("contacts", _) => lang.text("client-form-wrong-contacts"),
-            ("saml_metadata", _) => lang.with("client-form-wrong", "what", invalid.reason.to_string()),
+            ("saml_metadata" | "saml_metadata_url" | "saml_entity_id" | "saml_acs_url", _) => {
+                lang.with("client-form-wrong", "what", invalid.reason.to_string())
+            }
             _ => lang.with("client-form-wrong", "what", invalid.to_string()),
         };
         ClientFormError {
@@ -248,6 +250,24 @@ async fn render(
         .await
 }
 
+/// Fetches the SAML metadata if the form changes its URL. That cannot happen inside the transaction.
+async fn fetch_changed_metadata(
+    request: &AuthenticatedRequest,
+    id: &ClientId,
+    section: SettingsSection,
+) -> Result<Result<Option<String>, FormErrors>, PageError> {
+    let editable = request.read(|view| {
+        let stored = find_client(request, view, id)?.filter(|stored| stored.row.saml.is_some());
+        stored.map(|stored| EditableClient::load(request, view, &stored, section)).transpose()
+    });
+    let Some(editable) = editable.await? else { return Ok(Ok(None)) };
+    let changed = editable.changed_fields(request).unwrap_or_default();
+    let mut patch: ClientPatch = serde_json::from_value(Value::Object(changed)).unwrap_or_default();
+    Ok(super::saml::fetch_metadata(request, &editable.primary_settings, &mut patch)
+        .await?
+        .map(|()| patch.saml_metadata))
+}
+
 /// `POST /applications/{id}/change`.
 pub(super) async fn submit(
     services: Services,
@@ -260,6 +280,12 @@ pub(super) async fn submit(
     if request.is_redisplay() {
         return render(&request, &id, section, &ClientFormError::default()).await;
     }
+    let fetched_metadata = match fetch_changed_metadata(&request, &id, section).await? {
+        Ok(metadata) => metadata,
+        Err(errors) => {
+            return render(&request, &id, section, &ClientFormError { errors, ..ClientFormError::default() }).await;
+        }
+    };
     let reject = |form_error: ClientFormError| Ok(TxDecision::NoWrite(Err(form_error)));
     let not_found = || ClientFormError { not_found: true, ..ClientFormError::default() };
     let result = request.transact(|tx| {
@@ -270,7 +296,7 @@ pub(super) async fn submit(
             Ok(changed) => changed,
             Err(form_error) => return reject(form_error),
         };
-        let patch: ClientPatch = match serde_json::from_value(Value::Object(changed.clone())) {
+        let mut patch: ClientPatch = match serde_json::from_value(Value::Object(changed.clone())) {
             Ok(patch) => patch,
             Err(error) => {
                 let message = lang.with("client-form-wrong", "what", error.to_string());
@@ -280,6 +306,9 @@ pub(super) async fn submit(
                 });
             }
         };
+        if patch.saml_metadata_to_fetch().is_some() {
+            patch.saml_metadata.clone_from(&fetched_metadata);
+        }
         let result = client::update(tx, &realm, &id, &patch, &request.caller)?;
         Ok(result.map(|result| {
             result.map(drop).map_err(|form_error| match form_error {

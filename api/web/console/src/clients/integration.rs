@@ -9,7 +9,7 @@ use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
 use woad_identity::ClientId;
 use woad_identity::clients::client::{AuthMethod, Client, ClientSecret, GrantType};
-use woad_identity::protocols::saml_idp::{LOGOUT_PATH, METADATA_PATH, SSO_PATH};
+use woad_identity::protocols::saml_idp::{CERTIFICATE_PATH, LOGOUT_PATH, METADATA_PATH, SSO_PATH};
 use woad_identity::tokens::discovery::{
     AUTHORIZATION_PATH, DEVICE_AUTHORIZATION_PATH, DISCOVERY_PATH, END_SESSION_PATH, JWKS_PATH, TOKEN_PATH,
     USERINFO_PATH, endpoint_url,
@@ -154,6 +154,7 @@ fn list_details(issuer: &str, id: &ClientId, client: &Client) -> Vec<(&'static s
         Some(saml) => vec![
             ("clients-saml-ours", endpoint_url(issuer, METADATA_PATH)),
             ("clients-saml-entity", saml.service_provider.entity_id.clone()),
+            ("clients-saml-certificate", endpoint_url(issuer, CERTIFICATE_PATH)),
         ],
         None => vec![
             ("client-form-issuer", issuer.to_owned()),
@@ -172,13 +173,17 @@ pub(super) async fn show(
     let id = path_client_id(&request, &path)?;
     let random = request.page.random()?;
     ClientTab::Integration
-        .render(&request, &id, &FormErrors::empty(), |_, client, layout, header| {
+        .render(&request, &id, &FormErrors::empty(), |view, client, layout, header| {
             let row = &client.row;
+            let mut details = list_details(&request.page.call.realm.row.issuer, &id, row);
+            if row.saml.is_some() {
+                details.extend(super::saml::list_fingerprints(&request, view)?);
+            }
             Ok(IntegrationPage {
                 layout,
                 header,
                 snippets: build_snippets(&request, &id, row, None, random)?,
-                details: list_details(&request.page.call.realm.row.issuer, &id, row),
+                details,
                 endpoints: list_endpoints(&request.page.call.realm.row.issuer, row),
                 instructions: choose_instructions(row)?.map(|key| request.lang().text(key)),
                 redirect_uris: row.redirect_uris.clone(),

@@ -21,6 +21,7 @@ mod owners;
 mod proxy_guide;
 mod revoke_tokens;
 mod roles;
+mod saml;
 pub(crate) mod search;
 mod secret;
 mod setting;
@@ -54,6 +55,7 @@ use woad_ui::i18n::Lang;
 use woad_ui::{client_summary, urls};
 
 use crate::path::IdPath;
+pub(crate) use saml::describe_saml_problem;
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![

@@ -97,6 +97,10 @@ fn can_be_preapproved(client: &Client) -> bool {
     client.approved_for_everybody || would_skip_consent
 }
 
+fn has_no_metadata(client: &Client) -> bool {
+    client.saml.as_ref().is_some_and(|saml| saml.is_manual)
+}
+
 const fn always(_: &Client) -> bool {
     true
 }
@@ -152,7 +156,10 @@ const NAME_IDS: &[(&str, &str)] = &[
 pub(super) fn saml_settings(profile: JwtProfile, can_preapprove: bool) -> (Vec<ClientSetting>, Vec<ClientSetting>) {
     let first = settings! {
         Field("client_name"), Line("text"), "client-form-name", "client-form-name-hint", always;
+        Field("saml_metadata_url"), Line("url"), "clients-saml-metadata-url", "clients-saml-metadata-url-hint", always;
         Field("saml_metadata"), Document, "clients-saml-metadata", "clients-saml-metadata-hint", always;
+        Field("saml_entity_id"), Line("url"), "clients-saml-entity", "clients-saml-entity-hint", has_no_metadata;
+        Field("saml_acs_url"), Line("url"), "clients-saml-acs", "", has_no_metadata;
     };
     let saml_only = settings! {
         Field("client_uri"), Line("url"), "client-form-home", "client-form-home-hint", always;

@@ -103,6 +103,7 @@ pub(super) struct ClientHeader {
     pub(super) home_url: Option<String>,
     /// The day the client was suspended, if it is.
     pub(super) suspended_on: Option<String>,
+    pub(super) warnings: Vec<String>,
     pub(super) tabs: Vec<TabLink>,
     /// Whether the caller may edit the client.
     pub(super) can_manage: bool,
@@ -152,6 +153,7 @@ impl ClientHeader {
             home_url: Some(row.client_uri.clone())
                 .filter(|url| url.starts_with("https://") || url.starts_with("http://")),
             suspended_on: (!row.active).then(|| time_format::format_date(lang, row.status_changed_ms).text),
+            warnings: super::saml::list_warnings(request, view, client)?,
             tabs: tabs.map(build_link).collect(),
             can_manage: can_manage_client(view, request.realm(), &request.caller, id)?,
             can_read_realm,

@@ -6,11 +6,12 @@ use woad_authorization::AuthorizationResult;
 use woad_enrolment::PendingCounts;
 use woad_identity::UserId;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::clients::client;
+use woad_identity::clients::client::{self, saml_maintenance};
 use woad_identity::events::outbox;
 use woad_identity::lifecycle::aup;
 use woad_identity::lifecycle::last_use::{self, TimestampKey};
 use woad_identity::listing::{ListField, RealmLists};
+use woad_identity::protocols::federation_key::FederationEntity;
 use woad_identity::realms::realm::RegistrationMode;
 use woad_identity::transaction_step::OperationError;
 use woad_ui::authenticated_request::AuthenticatedRequest;
@@ -18,12 +19,14 @@ use woad_ui::i18n::Lang;
 use woad_ui::{client_summary, support, time_format};
 
 use crate::users::filter;
-use crate::{clients, event_subscriptions, identity_sources};
+use crate::{clients, event_subscriptions, federation, identity_sources};
 
 /// The maximum number of expiring accounts that are checked for recent use.
 const MAX_ACTIVITY_LOOKUPS: usize = 500;
 /// The maximum number of unfinished secret rotations that are shown.
 const MAX_ROTATIONS: usize = 3;
+/// The maximum number of SAML applications with problems that are shown.
+const MAX_SAML_PROBLEMS: usize = 3;
 /// An account counts as in use if its user signed in within this time.
 const RECENT_LOGIN_MS: u64 = 7 * DAY_MS;
 
@@ -137,6 +140,7 @@ pub(super) fn administrator_tasks(
             );
         }
     }
+    tasks.extend(saml_problems(view, request)?);
     let allows_registration = realm.row.settings()?.registration != RegistrationMode::Off;
     if allows_registration && aup::get(view, &realm.key)?.is_none() {
         let message = lang.text("overview-aup");
@@ -146,6 +150,25 @@ pub(super) fn administrator_tasks(
         );
     }
     Ok(tasks)
+}
+
+/// Lists the certificates and metadata on which sign-ins to SAML applications will soon fail.
+fn saml_problems(view: &View<'_>, request: &AuthenticatedRequest) -> Result<Vec<AdminTask>, AbortError> {
+    let lang = request.lang();
+    let build_task = |name: &str, detail, href: &str| {
+        let message = lang.with("source-needs-you", "name", name);
+        AdminTask::new(message, detail, href, lang.text("overview-review")).with_icon("warn", "key")
+    };
+    let own = saml_maintenance::find_imminent_idp_expiry(view, request.realm())?.map(|expires_ms| {
+        let detail = lang.with("federation-own-certificate", "day", time_format::format_date(lang, expires_ms).text);
+        build_task(&lang.text("federation-saml-idp"), detail, &federation::href(&FederationEntity::SamlIdp))
+    });
+    let problems = saml_maintenance::list_problems(view, request.realm(), MAX_SAML_PROBLEMS, &request.caller)?;
+    let of_clients = problems.iter().map(|stored| {
+        let id = &stored.key.1;
+        build_task(id.as_str(), clients::describe_saml_problem(lang, &stored.row), &clients::href(id, "/settings"))
+    });
+    Ok(own.into_iter().chain(of_clients).collect())
 }
 
 /// Lists the clients whose old secret expires next.

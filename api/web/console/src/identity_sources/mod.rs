@@ -8,8 +8,12 @@ mod enable;
 mod fields;
 mod form;
 mod hints;
+mod idp_actions;
+mod idp_urls;
+mod idps;
 mod list;
 mod mapping_preview;
+mod rejections;
 mod sample;
 mod scim_keys;
 mod show;
@@ -31,6 +35,8 @@ use woad_ui::time_format;
 
 use crate::path::IdPath;
 
+pub(crate) use rejections::build_rejection_table;
+
 const LIST_PATH: &str = "/identity-managers";
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
@@ -42,6 +48,8 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
         Route::post("/identity-managers/{id}", submit::submit),
         Route::get("/identity-managers/{id}/change", edit::show),
         Route::post("/identity-managers/{id}/change", edit::submit),
+        Route::get("/identity-managers/{id}/idps", idps::show),
+        Route::post("/identity-managers/{id}/idps", idp_actions::submit),
     ]
 }
 
@@ -60,6 +68,13 @@ pub(crate) fn format_warnings(lang: Lang, source: &SourceView) -> Vec<String> {
         SourceWarning::CertificateEnds { expires_ms } => with_day("source-certificate-ends", expires_ms),
         SourceWarning::KeyEnds { expires_ms } => with_day("source-key-ends", expires_ms),
         SourceWarning::EmailConflict { at_ms } => with_day("source-email-conflict", at_ms),
+        SourceWarning::DuplicateIdentifier { at_ms } => with_day("source-duplicate-identifier", at_ms),
+        SourceWarning::OwnCertificateExpires { expires_ms } => with_day("federation-own-certificate", expires_ms),
+        SourceWarning::SignerCertificateExpires { expires_ms } => with_day("source-signer-certificate", expires_ms),
+        SourceWarning::UnknownIdp { setting, line } => {
+            let label = format!("{} ({line})", fields::setting_text(lang, "source-set-", setting));
+            lang.with("source-unknown-idp", "setting", label)
+        }
         SourceWarning::NoKey => lang.text("source-no-key"),
         SourceWarning::Waiting { user_count: users } => lang.with("source-waiting", "count", users),
         SourceWarning::SyncFailed => lang.text("source-sync-failed"),
@@ -78,7 +93,7 @@ async fn load_source(request: &AuthenticatedRequest, path: &IdPath) -> Result<(S
     Ok((id, status.ok_or_else(|| request.page.fail(PageErrorKind::NotFound))?))
 }
 
-fn request_context(request: &AuthenticatedRequest) -> SourceRequestContext<'_> {
+pub(crate) fn request_context(request: &AuthenticatedRequest) -> SourceRequestContext<'_> {
     SourceRequestContext {
         caller: request.caller.clone(),
         ..SourceRequestContext::anonymous(&request.page.services, &request.page.call.context)

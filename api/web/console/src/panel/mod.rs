@@ -1,4 +1,4 @@
-//! A generic page of headings, tables and forms, used for organisations and access reviews.
+//! A generic page of headings, tables and forms, used for organisations, access reviews and federations.
 
 mod domain;
 mod paging;
@@ -31,7 +31,7 @@ pub(crate) use report_table::{cell_text, complete_report, display_cell, run_repo
 pub(crate) struct Panel {
     pub(crate) title: String,
     /// The URL and label of the parent page.
-    pub(crate) back_link: Option<(&'static str, String)>,
+    pub(crate) back_link: Option<(String, String)>,
     pub(crate) notes: Vec<String>,
     /// The URL to which the page's forms are submitted.
     pub(crate) action: String,

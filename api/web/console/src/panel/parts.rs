@@ -95,6 +95,10 @@ pub(crate) enum PanelPart {
     Warning(String),
     /// A row of links, each a URL and a label.
     Links(Vec<(String, String)>),
+    /// Labelled facts.
+    Facts(Vec<(String, String)>),
+    /// Values to copy, each with its element ID and its label.
+    Values(Vec<(String, String, String)>),
     Buttons(Vec<ActionButton>),
     /// A card of its own with a destructive action and a description of its effect.
     DangerZone(String, ActionButton),

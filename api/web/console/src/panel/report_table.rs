@@ -29,6 +29,9 @@ const MAX_PAGE_STEPS: usize = 400;
 /// The columns that pages show, each with its message key. IDs and codes appear only in downloads.
 const COLUMNS: &[(&str, &str)] = &[
     ("user_name", "column-user-name"),
+    ("other_user_name", "column-other-user"),
+    ("idp", "federation-idp"),
+    ("identifier", "column-identifier"),
     ("active", "column-active"),
     ("kind", "column-kind"),
     ("access", "column-access"),

@@ -104,7 +104,7 @@ fn list_panel(request: &AuthenticatedRequest, reviews: &[AccessReviewView], can_
             PanelPart::Form(PanelForm::post(request, "new", inputs, "reviews-begin")),
         ]);
     }
-    let back_link = can_manage.then(|| ("/reports", lang.text("menu-reports")));
+    let back_link = can_manage.then(|| ("/reports".to_owned(), lang.text("menu-reports")));
     Panel {
         title: lang.text("reviews-title"),
         back_link,
@@ -266,7 +266,7 @@ async fn render_once(request: &AuthenticatedRequest, id: &str, errors: FormError
             .collect();
         Panel {
             title: campaign.name.clone(),
-            back_link: Some((PATH, lang.text("reviews-title"))),
+            back_link: Some((PATH.to_owned(), lang.text("reviews-title"))),
             notes,
             parts,
             side_parts,

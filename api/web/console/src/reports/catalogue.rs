@@ -32,6 +32,7 @@ static SECTIONS: [(&str, &[ReportEntry]); 2] = [
             entry(["/reports/access", "key", "report-access", "report-access-intro"]),
             entry(["/reviews", "check", "reviews-title", "reviews-intro"]),
             entry(["/reports/weak", "shield", "report-weak", "report-weak-intro"]),
+            entry(["/reports/duplicate-identifiers", "user", "report-duplicates", "report-duplicates-intro"]),
         ],
     ),
     (

@@ -65,6 +65,40 @@ const SECTIONS: &[SettingsSection] = &[
         ]),
     },
     SettingsSection {
+        name: "federation",
+        title: "settings-federation",
+        content: SectionContent::Settings(&[
+            setting(
+                "operator_name",
+                "settings-operator-name",
+                "settings-operator-name-hint",
+                SettingKind::Line("text"),
+            ),
+            setting("operator_url", "settings-operator-url", "", SettingKind::Line("url")),
+            setting(
+                "service_description",
+                "settings-service-description",
+                "settings-service-description-hint",
+                SettingKind::Line("text"),
+            ),
+            setting("information_url", "settings-information-url", "", SettingKind::Line("url")),
+            setting(
+                "technical_contact",
+                "settings-technical-contact",
+                "settings-contact-hint",
+                SettingKind::Line("email"),
+            ),
+            setting("security_contact", "settings-security-contact", "", SettingKind::Line("email")),
+            setting("administrative_contact", "settings-administrative-contact", "", SettingKind::Line("email")),
+            setting(
+                "saml_idp_categories",
+                "settings-idp-categories",
+                "settings-idp-categories-hint",
+                SettingKind::Line("text"),
+            ),
+        ]),
+    },
+    SettingsSection {
         name: "joining",
         title: "settings-joining",
         content: SectionContent::Settings(&[

@@ -20,7 +20,10 @@ use super::summary;
 
 /// Each card's heading, with the last URL segment and the icon of its pages.
 const CARDS: [(&str, &[(&str, &str)]); 4] = [
-    ("settings-card-organisation", &[("name", "institute"), ("help", "info"), ("rules", "book")]),
+    (
+        "settings-card-organisation",
+        &[("name", "institute"), ("help", "info"), ("rules", "book"), ("federation", "out")],
+    ),
     ("settings-signing-in", &[("second-factor", "shield"), ("passwords", "key"), ("sessions", "clock")]),
     ("menu-users", &[("joining", "inbox"), ("fields", "log"), ("own-profile", "user"), ("leaving", "cal")]),
     ("settings-card-email", &[("mail-language", "settings"), ("mails", "mail"), ("sent-emails", "send")]),

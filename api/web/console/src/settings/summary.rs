@@ -23,6 +23,8 @@ pub(super) fn describe_section(lang: Lang, section: &str, realm: &StoredRecord<R
                 lang.with("settings-help-now", "to", contacts.join(", "))
             }
         }
+        "federation" if row.technical_contact.is_empty() => lang.text("settings-federation-none"),
+        "federation" => lang.with("settings-federation-now", "email", row.technical_contact.as_str()),
         "joining" => lang.text(match row.registration()? {
             RegistrationMode::Off => "settings-registration-off-hint",
             RegistrationMode::Approval => "settings-registration-approval-hint",

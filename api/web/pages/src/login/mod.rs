@@ -51,6 +51,8 @@ struct LoginPage {
     client_logo_url: Option<String>,
     notice: Option<String>,
     error: Option<String>,
+    /// The sentence that names the SAML IdP at which the sign-in failed.
+    failed_idp: Option<Safe<String>>,
     errors: FormErrors,
     csrf: String,
     continuation: Option<String>,
@@ -92,6 +94,8 @@ struct LoginPageState {
     status: StatusCode,
     notice: Option<String>,
     error: Option<String>,
+    /// The sentence that names the SAML IdP at which the sign-in failed.
+    failed_idp: Option<Safe<String>>,
     errors: FormErrors,
     username: String,
 }
@@ -168,6 +172,7 @@ async fn render(
         passkey_options,
         notice: state.notice,
         error: state.error,
+        failed_idp: state.failed_idp,
         errors: state.errors,
         csrf: binding.token,
         continuation: return_target.as_ref().map(|return_target| return_target.continuation().to_owned()),

@@ -63,9 +63,9 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
             provider::failure_message(&page_request, view)?,
         ))
     };
-    let error = match page_request.view(Freshness::Local, load).await? {
+    let (error, failed_idp) = match page_request.view(Freshness::Local, load).await? {
         (Some(to_provider), _) => return Ok(to_provider),
-        (None, error) => error,
+        (None, failure) => failure.unzip(),
     };
     if return_target.is_none() && completed_action.is_none() && error.is_none() {
         let session = page_request.view(Freshness::Local, |view| page_request.session(view)).await?;
@@ -85,6 +85,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     let state = LoginPageState {
         notice: notice.map(|key| page_request.lang.text(key)),
         error,
+        failed_idp: failed_idp.flatten(),
         username,
         ..LoginPageState::default()
     };

@@ -272,3 +272,6 @@ audit-user-start-app-role = Die Rolle { $text } von { $user } hat begonnen
 audit-group-expire-role = Eine Rolle von { $group } ist abgelaufen: { $role }
 audit-group-expire-app-role = Die Rolle { $text } von { $group } ist abgelaufen
 audit-group-start-app-role = Die Rolle { $text } von { $group } hat begonnen
+audit-federation-key-add = { $text } wurde ein Schlüssel hinzugefügt
+audit-federation-key-promote = Ein anderer Schlüssel signiert für { $text }
+audit-federation-key-retire = Ein Schlüssel von { $text } wurde entfernt

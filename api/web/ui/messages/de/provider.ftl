@@ -49,3 +49,6 @@ saml-leaving-title = Hier sind Sie abgemeldet
 saml-leaving = Sie werden nun zu { $provider } geleitet, um auch dort abgemeldet zu werden.
 saml-leaving-onwards = Dort abmelden
 saml-application-rejected = Die Anwendung hat Sie mit einer Anfrage hierher geschickt, die wir nicht ausführen können. Bitte beginnen Sie erneut bei der Anwendung. Wenn es wieder passiert, geben Sie diesen Grund an deren Betreiber weiter:
+saml-institution = Einrichtung: { $name }
+saml-institution-help = Hilfeseite Ihrer Einrichtung: { $name }
+saml-not-allowed = Mit dieser Einrichtung können Sie sich hier zurzeit nicht anmelden. Wählen Sie eine andere Anmeldeart oder wenden Sie sich an den Support.

@@ -272,3 +272,6 @@ audit-user-start-app-role = The role { $text } of { $user } started
 audit-group-expire-role = A role of { $group } expired: { $role }
 audit-group-expire-app-role = The role { $text } of { $group } expired
 audit-group-start-app-role = The role { $text } of { $group } started
+audit-federation-key-add = A key was added to { $text }
+audit-federation-key-promote = Another key signs for { $text }
+audit-federation-key-retire = A key of { $text } was retired

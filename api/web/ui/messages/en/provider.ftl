@@ -49,3 +49,6 @@ saml-leaving-title = You are signed out here
 saml-leaving = You are now taken to { $provider }, to be signed out there as well.
 saml-leaving-onwards = Sign out there
 saml-application-rejected = The application sent a request that cannot be processed. Please start again from the application. If it happens again, give its operators this reason:
+saml-institution = Institution: { $name }
+saml-institution-help = Help page of your institution: { $name }
+saml-not-allowed = You cannot sign in here with that institution at present. Choose another way to sign in, or contact support.

@@ -272,3 +272,6 @@ audit-user-start-app-role = Le rôle { $text } de { $user } a commencé
 audit-group-expire-role = Un rôle de { $group } a expiré : { $role }
 audit-group-expire-app-role = Le rôle { $text } de { $group } a expiré
 audit-group-start-app-role = Le rôle { $text } de { $group } a commencé
+audit-federation-key-add = Une clé a été ajoutée à { $text }
+audit-federation-key-promote = Une autre clé signe pour { $text }
+audit-federation-key-retire = Une clé de { $text } a été retirée

@@ -49,3 +49,6 @@ saml-leaving-title = Votre session ici est fermée
 saml-leaving = Vous allez maintenant chez { $provider } pour y fermer aussi votre session.
 saml-leaving-onwards = S’y déconnecter
 saml-application-rejected = L’application vous a envoyé ici avec une demande que nous ne pouvons pas traiter. Veuillez recommencer depuis l’application. Si cela se reproduit, transmettez ce motif à ses responsables :
+saml-institution = Établissement : { $name }
+saml-institution-help = Page d’aide de votre établissement : { $name }
+saml-not-allowed = Vous ne pouvez pas vous connecter ici avec cet établissement pour le moment. Choisissez un autre mode de connexion ou contactez l’assistance.

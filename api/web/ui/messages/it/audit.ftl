@@ -272,3 +272,6 @@ audit-user-start-app-role = Il ruolo { $text } di { $user } è iniziato
 audit-group-expire-role = Un ruolo di { $group } è scaduto: { $role }
 audit-group-expire-app-role = Il ruolo { $text } di { $group } è scaduto
 audit-group-start-app-role = Il ruolo { $text } di { $group } è iniziato
+audit-federation-key-add = È stata aggiunta una chiave a { $text }
+audit-federation-key-promote = Un’altra chiave firma per { $text }
+audit-federation-key-retire = È stata ritirata una chiave di { $text }

@@ -49,3 +49,6 @@ saml-leaving-title = La tua sessione qui è chiusa
 saml-leaving = Ora passi a { $provider } per chiudere anche la sessione lì.
 saml-leaving-onwards = Esci anche lì
 saml-application-rejected = L’applicazione ha inviato una richiesta che non possiamo eseguire. Si prega di ricominciare dall’applicazione. Se succede di nuovo, comunicare questo motivo a chi la gestisce:
+saml-institution = Istituto: { $name }
+saml-institution-help = Pagina di assistenza dell’istituto: { $name }
+saml-not-allowed = Al momento non puoi accedere con questo istituto. Accedi in un altro modo o contatta l’assistenza.

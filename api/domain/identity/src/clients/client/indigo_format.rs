@@ -150,6 +150,11 @@ pub struct ClientObject {
 #[expect(clippy::struct_field_names, reason = "the fields are flattened into the client object")]
 struct SamlObject {
     saml_entity_id: String,
+    /// Present only for a client that has no metadata.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    saml_acs_url: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    saml_metadata_url: Option<String>,
     saml_name_id: String,
     saml_attributes: Vec<String>,
     saml_encrypt: bool,
@@ -167,6 +172,8 @@ fn to_saml_object(saml: &SamlSettings) -> SamlObject {
     saml_certificates.dedup();
     SamlObject {
         saml_entity_id: saml_sp.entity_id.clone(),
+        saml_acs_url: saml.is_manual.then(|| saml_sp.default_acs_url.clone()),
+        saml_metadata_url: Some(saml.metadata_url.clone()).filter(|url| !url.is_empty()),
         saml_name_id: saml.name_id.clone(),
         saml_attributes: saml.attributes.clone(),
         saml_encrypt: saml.encrypt,

@@ -37,6 +37,10 @@ mod role_audiences;
 mod rotate_secret;
 mod rotation_index;
 pub(crate) mod saml;
+pub mod saml_maintenance;
+mod saml_patch;
+mod saml_problem;
+mod saml_warnings;
 mod search;
 mod secret;
 mod secret_overlap;
@@ -97,6 +101,7 @@ pub use role_audiences::has_unknown_role_audience;
 pub use rotate_secret::{RevocationScope, SecretNotUsedError, is_current_secret, rotate_secret};
 pub use rotation_index::ClientsByOldSecretExpiry;
 pub use saml::SamlSettings;
+pub use saml_warnings::{SamlClientWarning, list_claim_warnings, list_saml_warnings};
 pub use search::{ClientMatch, ClientOrder, ClientSearch, SearchField};
 pub use secret::{ClientSecret, MIN_SECRET_CHARS};
 pub use secret_overlap::{

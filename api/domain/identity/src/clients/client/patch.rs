@@ -117,6 +117,15 @@ macro_rules! declare {
             pub tls_client_auth_san_email: Option<String>,
             #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
             pub saml_metadata: Option<String>,
+            /// The https URL from which the SAML metadata is fetched now, unless it is given too, and then every hour.
+            #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+            pub saml_metadata_url: Option<String>,
+            /// The entity ID of a SAML application that has no metadata.
+            #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+            pub saml_entity_id: Option<String>,
+            /// The URL at which a SAML application that has no metadata receives responses.
+            #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+            pub saml_acs_url: Option<String>,
             #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
             pub saml_name_id: Option<String>,
             #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
@@ -136,6 +145,12 @@ macro_rules! declare {
             /// override the client's metadata document even if their values do not change.
             #[serde(skip)]
             pub locks_named_fields: bool,
+            /// Whether an omitted `backchannel_logout_uri` follows the SAML metadata even if it was set by hand before.
+            #[serde(skip)]
+            pub resets_saml_logout_uri: bool,
+            /// Whether `saml_metadata` came from the application's server, and no administrator has seen it.
+            #[serde(skip)]
+            pub is_saml_metadata_fetched: bool,
             $(
                 $(#[doc = $help])+
                 #[serde(deserialize_with = "given")]
@@ -227,7 +242,7 @@ impl ClientPatch {
         Ok(Ok(()))
     }
 
-    fn copy_plain_fields(&self, row: &mut Client) {
+    pub(super) fn copy_plain_fields(&self, row: &mut Client) {
         self.copy_declared(row);
         set(&mut row.client_name, self.client_name.as_ref());
         set(&mut row.jwks_uri, self.jwks_uri.as_ref());
@@ -240,7 +255,7 @@ impl ClientPatch {
         );
     }
 
-    fn set_enum_fields(&self, row: &mut Client) -> Result<(), InvalidClientError> {
+    pub(super) fn set_enum_fields(&self, row: &mut Client) -> Result<(), InvalidClientError> {
         if let Some(names) = &self.grant_types {
             let kinds = names.iter().map(|name| GrantType::from_name(name).map(GrantType::stored)).collect();
             row.grant_types = deduplicate(kinds, "grant_types")?;

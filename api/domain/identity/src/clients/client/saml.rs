@@ -4,8 +4,7 @@ use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Table, TableId, Tx};
 use woad_saml::{NameId, SamlSp};
 
-use super::field_enums::{AuthMethod, GrantType};
-use super::patch::{ClientPatch, InvalidClientError};
+use super::patch::InvalidClientError;
 use super::record::{Client, Clients};
 use crate::ids::{ClientId, RealmId};
 use crate::{tables, text};
@@ -17,7 +16,7 @@ pub(crate) const NAME_ID_FORMATS: [(&str, &str); 4] = [
     ("email", NameId::EMAIL),
     ("username", NameId::UNSPECIFIED),
 ];
-const METADATA_FIELD: &str = "saml_metadata";
+pub(super) const METADATA_FIELD: &str = "saml_metadata";
 const MAX_ATTRIBUTES: usize = 32;
 
 /// The settings of a client that uses SAML.
@@ -38,6 +37,12 @@ pub struct SamlSettings {
     /// Whether a request for exactly a password class is also satisfied by any other way of signing in.
     #[prost(bool, tag = "5")]
     pub minimum_context: bool,
+    /// The URL from which the metadata is refreshed; empty if it is not.
+    #[prost(string, tag = "6")]
+    pub metadata_url: String,
+    /// Whether the service provider was described by an entity ID and a URL instead of by metadata.
+    #[prost(bool, tag = "7")]
+    pub is_manual: bool,
 }
 
 /// The client that an entity ID belongs to.
@@ -96,8 +101,9 @@ pub(super) fn sync_entity_id(
     }
     if let Some(new) = new {
         if tx.get::<SamlEntities>(&new)?.is_some() {
+            let is_manual = rows.last().and_then(|row| (*row)?.saml.as_ref()).is_some_and(|saml| saml.is_manual);
             return Ok(Err(InvalidClientError {
-                field: METADATA_FIELD,
+                field: if is_manual { "saml_entity_id" } else { METADATA_FIELD },
                 reason: "another client already has this entityID",
             }));
         }
@@ -106,6 +112,7 @@ pub(super) fn sync_entity_id(
     }
     if let Some(old) = old {
         tx.delete::<SamlEntities>(&old)?;
+        super::saml_problem::clear_problem(tx, realm, id)?;
     }
     Ok(Ok(()))
 }
@@ -116,7 +123,7 @@ fn is_mapping(line: &str) -> bool {
 }
 
 impl SamlSettings {
-    fn validate(&self) -> Result<(), InvalidClientError> {
+    pub(super) fn validate(&self) -> Result<(), InvalidClientError> {
         let invalid = |field, reason| Err(InvalidClientError { field, reason });
         if !self.name_id.is_empty() && !NAME_ID_FORMATS.iter().any(|(name, _)| *name == self.name_id) {
             invalid("saml_name_id", "must be persistent, transient, email or username")
@@ -127,53 +134,5 @@ impl SamlSettings {
         } else {
             Ok(())
         }
-    }
-}
-
-impl ClientPatch {
-    /// Sets the SAML fields, and the fields that derive from them.
-    pub(super) fn set_saml(&self, row: &mut Client, level: ClusterLevel) -> Result<(), InvalidClientError> {
-        let invalid = |reason| InvalidClientError { field: METADATA_FIELD, reason };
-        if let Some(metadata) = &self.saml_metadata {
-            if level < SamlEntities::SINCE || row.dynamically_registered {
-                return Err(invalid(
-                    "cannot be set for a dynamically registered client, or until the cluster's upgrade is finalised",
-                ));
-            }
-            let saml_sp = SamlSp::parse(metadata).map_err(invalid)?;
-            row.redirect_uris = saml_sp.acs_urls.values().chain([&saml_sp.default_acs_url]).cloned().collect();
-            row.redirect_uris.sort();
-            row.redirect_uris.dedup();
-            if !row.redirect_uris.iter().all(|uri| uri.starts_with("http") && super::is_redirect_uri(uri)) {
-                return Err(invalid("every AssertionConsumerService must have an https URL"));
-            }
-            if self.backchannel_logout_uri.is_none() {
-                row.backchannel_logout_uri.clone_from(&saml_sp.soap_logout_url);
-            }
-            row.saml.get_or_insert_default().service_provider = saml_sp;
-        }
-        let Some(saml) = &mut row.saml else {
-            let has_saml_fields = self.saml_name_id.is_some()
-                || self.saml_attributes.is_some()
-                || self.saml_encrypt.is_some()
-                || self.saml_minimum_context.is_some();
-            return if has_saml_fields { Err(invalid("is required by the other SAML settings")) } else { Ok(()) };
-        };
-        saml.name_id = self.saml_name_id.as_ref().unwrap_or(&saml.name_id).trim().to_ascii_lowercase();
-        if let Some(lines) = &self.saml_attributes {
-            saml.attributes = lines.iter().filter(|line| !line.is_empty()).cloned().collect();
-        }
-        saml.encrypt = self.saml_encrypt.unwrap_or(saml.encrypt);
-        saml.minimum_context = self.saml_minimum_context.unwrap_or(saml.minimum_context);
-        // The client's requests are handled like those of a client with a secret. It has none, so it cannot get a
-        // token.
-        row.grant_types = vec![GrantType::AuthorizationCode.stored()];
-        row.token_endpoint_auth_method = AuthMethod::ClientSecretBasic.stored();
-        row.code_challenge_method = 0;
-        row.require_pushed_authorization_requests = false;
-        row.require_signed_request_object = false;
-        row.response_types.clear();
-        row.secrets.clear();
-        saml.validate()
     }
 }

@@ -43,7 +43,7 @@ pub fn update(
         return fail(ClientOperationError::Other(invalid));
     }
     registration::document::lock_named_fields(patch, &mut row);
-    if row == stored.row {
+    if row == stored.row && patch.saml_metadata_url.is_none() {
         return Ok(TxDecision::NoWrite(Ok(row)));
     }
     access::require_rank(tx, &realm.key, caller, PrivilegeHolder::Client(&row))?;
@@ -58,13 +58,20 @@ pub fn update(
         return fail(ClientOperationError::Other(invalid));
     }
     registration::record_administrator_update(tx, &realm.row, &stored, patch, &mut row)?;
-    if patch.saml_metadata.is_some() {
+    if patch.describes_service_provider() {
         // Owners may not do this: assertions for another service provider's entity ID would give access to that
         // provider.
         let _ = access::authorize(tx, &realm.key, caller, access::Permission::ManageClients)?;
     }
     if let Err(invalid) = super::saml::sync_entity_id(tx, &realm.key, id, [Some(&stored.row), Some(&row)])? {
         return fail(ClientOperationError::Other(invalid));
+    }
+    if patch.saml_metadata_url.is_some() {
+        // The metadata has just been fetched, or is no longer to be.
+        super::saml_problem::clear_problem(tx, &realm.key, id)?;
+    }
+    if row == stored.row {
+        return Ok(if tx.has_written() { TxDecision::Commit(Ok(row)) } else { TxDecision::NoWrite(Ok(row)) });
     }
     put(tx, &realm.key, id, &row)?;
     write_access.record_event(tx, "client.update", id.as_str(), diff_fields(id, &stored.row, &row)?)?;

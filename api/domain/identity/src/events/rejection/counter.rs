@@ -10,6 +10,7 @@ use raft_store_core::AuditChain;
 use super::kind::RejectionKind;
 use crate::authentication::signin::SignInFailure;
 use crate::ids::{ClientId, RealmId, UserId};
+use crate::users::identity_source::SamlRejectionCause;
 
 /// Maximum number of distinct subjects and networks in a batch. Further ones are counted only by kind.
 pub const MAX_ORIGINS: usize = 64;
@@ -53,6 +54,8 @@ pub struct RejectionBatch {
     pub by_origin: BTreeMap<RejectionOrigin, u64>,
     /// The number of attempts per kind, for origins beyond [`MAX_ORIGINS`].
     pub overflow: BTreeMap<RejectionKind, u64>,
+    /// The number of rejected messages from SAML identity providers, for at most [`MAX_ORIGINS`] causes.
+    pub saml: BTreeMap<SamlRejectionCause, u64>,
     /// Whether this is the last batch of the run.
     pub is_last: bool,
 }
@@ -150,6 +153,18 @@ impl RejectionCounter {
         self.count(Some(realm), origin, 1);
     }
 
+    /// Notes a rejected message from a SAML identity provider for the realm's administrators. This does not count an
+    /// attempt in the audit chain.
+    pub fn record_saml(&self, realm: &RealmId, cause: SamlRejectionCause) {
+        let mut chains = self.chains.lock();
+        if chains.len() < MAX_CHAINS || chains.contains_key(realm.as_str()) {
+            let counts = &mut chains.entry(realm.to_string()).or_default().open.saml;
+            if counts.len() < MAX_ORIGINS || counts.contains_key(&cause) {
+                *counts.entry(cause).or_default() += 1;
+            }
+        }
+    }
+
     fn count(&self, realm: Option<&RealmId>, origin: RejectionOrigin, times: u64) {
         let chain = realm.map_or_else(|| AuditChain::Cluster.name().to_owned(), ToString::to_string);
         let mut chains = self.chains.lock();
@@ -177,7 +192,9 @@ impl RejectionCounter {
         let mut out = Vec::new();
         for (name, counter) in chains.iter_mut() {
             if counter.sealed.is_none() {
-                let has_batch = counter.open.total() > 0 || (is_last && counter.last_written_number > 0);
+                let has_batch = counter.open.total() > 0
+                    || !counter.open.saml.is_empty()
+                    || (is_last && counter.last_written_number > 0);
                 if !has_batch {
                     continue;
                 }

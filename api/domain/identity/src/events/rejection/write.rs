@@ -13,6 +13,7 @@ use crate::events::event;
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::lifecycle::erasure;
 use crate::tables;
+use crate::users::identity_source::saml_rejection;
 use crate::users::user;
 
 /// The last batch written for each chain and node, so that no batch is written twice.
@@ -66,6 +67,9 @@ pub fn write_batch(
             let client_id = origin.client.as_ref().map_or("", ClientId::as_str);
             recent::record_failures(tx, &realm, id, reason, client_id, *count)?;
         }
+    }
+    if let Ok(realm) = RealmId::parse(chain.name()) {
+        saml_rejection::record(tx, &realm, &batch.saml)?;
     }
     Ok(TxDecision::Commit(()))
 }

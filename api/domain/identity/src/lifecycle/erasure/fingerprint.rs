@@ -58,7 +58,8 @@ impl FingerprintHasher {
         let names = [&row.user_name].into_iter().filter(|name| !name.is_empty());
         let certificates = row.certificates.iter().map(Certificate::identity_key);
         let keys = row.ssh_keys.iter().map(SshKey::identity_key);
-        let linked = row.linked.iter().map(LinkedIdentity::identity_key);
+        let canonical = row.linked.iter().filter_map(|identity| Some(identity.to_canonical()?.identity_key()));
+        let linked = row.linked.iter().map(LinkedIdentity::identity_key).chain(canonical);
         let external = Some(&row.external_id).filter(|id| id.chars().count() >= MIN_EXTERNAL_ID_CHARS);
         let mut fingerprints: Vec<UserFingerprint> = names.chain(emails).map(|login| self.hash_login(login)).collect();
         fingerprints.extend(certificates.chain(keys).chain(linked).map(|identity| self.hash_identity(&identity)));

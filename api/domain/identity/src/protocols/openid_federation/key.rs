@@ -1,39 +1,16 @@
-//! The key that identifies a realm in a federation. It is not rotated with the token signing keys, because it is
-//! registered with superior entities by hand.
+//! The keys that identify a realm in a federation.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use aws_lc_rs::rand::SystemRandom;
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair as _};
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use raft_store_core::{AbortError, ClusterLevel, Read, SealedValue, Table, TableId, Tx, TxDecision};
+use raft_store_core::{AbortError, Read};
 use serde_json::{Value, json};
 use zeroize::Zeroizing;
 
 use crate::ids::RealmId;
-use crate::tables;
-
-/// The stored record of a realm's federation key.
-#[derive(Clone, PartialEq, Eq, prost::Message)]
-pub(crate) struct FederationKey {
-    /// The private key in PKCS#8, sealed.
-    #[prost(bytes = "vec", tag = "1")]
-    pub(crate) sealed_key: Vec<u8>,
-}
-
-/// Federation keys by realm.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct FederationKeys;
-
-impl Table for FederationKeys {
-    type Key = RealmId;
-    type Row = FederationKey;
-    type Indexes = ();
-    type Sets = ();
-    const ID: TableId = tables::FEDERATION_KEYS;
-    const NAME: &'static str = "keys for OpenID Federation";
-    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
-}
+use crate::protocols::federation_key::{FederationEntity, KeyRing};
 
 /// An ES256 signing key whose key ID is its thumbprint (RFC 7638).
 #[derive(Debug)]
@@ -62,6 +39,10 @@ impl EntityKey {
         Some(Self { key_pair, kid: BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, members.as_bytes())), x, y })
     }
 
+    pub(crate) fn id(&self) -> &str {
+        &self.kid
+    }
+
     /// Returns the public key as a JWK.
     #[must_use]
     pub fn to_public_jwk(&self) -> Value {
@@ -78,30 +59,12 @@ impl EntityKey {
     }
 }
 
-/// Loads a realm's key. Returns `None` if it has none yet. The cluster's upgrade must be finalised.
+/// Loads a realm's keys, beginning with the one that signs. There are none before the first use.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn load_key(read: &impl Read, realm: &RealmId) -> Result<Option<EntityKey>, AbortError> {
-    let Some(stored) = read.get::<FederationKeys>(realm)? else { return Ok(None) };
-    let pkcs8 = read.open::<FederationKeys>(realm, &SealedValue(stored.row.sealed_key))?;
-    EntityKey::parse(&pkcs8).map(Some).ok_or_else(|| AbortError::corrupt("key for OpenID Federation"))
-}
-
-/// Stores a key from [`EntityKey::generate`] unless the realm already has one, and returns the realm's key.
-///
-/// # Errors
-/// When storage fails, or this node is sealed.
-pub fn store_key_if_absent(
-    tx: &mut Tx<'_>,
-    realm: &RealmId,
-    pkcs8: &[u8],
-) -> Result<TxDecision<Option<EntityKey>>, AbortError> {
-    if let Some(key) = load_key(tx, realm)? {
-        return Ok(TxDecision::NoWrite(Some(key)));
-    }
-    let SealedValue(sealed) = tx.seal::<FederationKeys>(realm, pkcs8)?;
-    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-    let _ = tx.put::<FederationKeys>(realm.clone(), FederationKey { sealed_key: sealed })?;
-    Ok(TxDecision::Commit(EntityKey::parse(pkcs8)))
+pub fn load_keys(read: &impl Read, realm: &RealmId) -> Result<Vec<EntityKey>, AbortError> {
+    let ring = KeyRing::load(read, realm, &FederationEntity::OpenIdFederation)?;
+    let keys = ring.into_iter().flat_map(|ring| [ring.active].into_iter().chain(ring.standby));
+    keys.map(|pkcs8| EntityKey::parse(&pkcs8).ok_or_else(|| AbortError::corrupt("key for OpenID Federation"))).collect()
 }

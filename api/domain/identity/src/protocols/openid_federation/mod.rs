@@ -10,9 +10,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 pub use anchor::{TRUST_ANCHORS_FORMAT, TrustAnchor, is_entity_id};
-pub use key::{EntityKey, load_key, store_key_if_absent};
-
-pub(crate) use key::FederationKeys;
+pub use key::{EntityKey, load_keys};
 
 /// The path of an entity's configuration, relative to its entity ID.
 pub const CONFIGURATION_PATH: &str = "/.well-known/openid-federation";

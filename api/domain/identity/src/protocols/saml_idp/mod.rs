@@ -12,14 +12,14 @@ mod provider;
 mod request;
 
 pub use assertion::redeem_code_for_assertion;
-pub use provider::{load_provider, store_key_if_absent};
+pub use provider::{load_provider, render_certificate, render_metadata};
 pub use request::{PendingSamlRequest, SamlRequestError, begin_idp_initiated_login, begin_login};
 pub use woad_saml::{AssertionContent, FailureStatus, LocalIdp, ReceivedMessage, SamlError, SamlKeyPairs};
 
-pub(crate) use provider::SamlKeys;
-
 /// The path of the identity provider's metadata. Their URL is also its entity ID.
 pub const METADATA_PATH: &str = "/saml/idp/metadata";
+/// The path of the identity provider's signing certificate.
+pub const CERTIFICATE_PATH: &str = "/saml/idp/certificate";
 /// The single sign-on endpoint, which receives authentication requests.
 pub const SSO_PATH: &str = "/saml/idp/sso";
 /// The page that receives the response to the authorization request.

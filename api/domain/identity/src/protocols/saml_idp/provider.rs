@@ -1,36 +1,13 @@
-//! A realm as a SAML identity provider: its URLs and its key. The key is not rotated with the token signing keys,
-//! because its certificate is installed in applications by hand.
+//! A realm as a SAML identity provider: its URLs, its keys and its metadata.
 
-use raft_store_core::{AbortError, ClusterLevel, Read, SealedValue, StoredRecord, Table, TableId, Tx, TxDecision};
-use woad_saml::{LocalIdp, SamlKeyPairs};
+use raft_store_core::{AbortError, Read, StoredRecord};
+use woad_saml::LocalIdp;
 
 use super::{LOGOUT_PATH, METADATA_PATH, SSO_PATH};
-use crate::ids::RealmId;
+use crate::protocols::entity_info;
+use crate::protocols::federation_key::{FederationEntity, KeyRing};
 use crate::realms::realm::{Realm, Realms};
-use crate::tables;
 use crate::tokens::discovery::endpoint_url;
-
-/// The stored record of a realm's SAML key and certificate.
-#[derive(Clone, PartialEq, Eq, prost::Message)]
-pub(crate) struct SamlKey {
-    /// The key and the certificate in PEM, sealed.
-    #[prost(bytes = "vec", tag = "1")]
-    pub(crate) sealed_pem: Vec<u8>,
-}
-
-/// SAML keys by realm.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct SamlKeys;
-
-impl Table for SamlKeys {
-    type Key = RealmId;
-    type Row = SamlKey;
-    type Indexes = ();
-    type Sets = ();
-    const ID: TableId = tables::SAML_KEYS;
-    const NAME: &'static str = "keys for SAML applications";
-    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
-}
 
 pub(super) fn endpoint_url_for(realm: &Realm, path: &str) -> String {
     endpoint_url(&realm.issuer, path)
@@ -41,31 +18,23 @@ pub(super) fn endpoint_url_for(realm: &Realm, path: &str) -> String {
 /// # Errors
 /// When storage fails, or this node is sealed.
 pub fn load_provider(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Option<LocalIdp>, AbortError> {
-    let stored = if read.level() < SamlKeys::SINCE { None } else { read.get::<SamlKeys>(&realm.key)? };
-    let Some(stored) = stored else { return Ok(None) };
-    let pem = read.open::<SamlKeys>(&realm.key, &SealedValue(stored.row.sealed_pem))?;
-    let keys = str::from_utf8(&pem).ok().and_then(|pem| SamlKeyPairs::parse(pem).ok());
+    let Some(ring) = KeyRing::load(read, &realm.key, &FederationEntity::SamlIdp)? else { return Ok(None) };
     let [entity_id, sign_in_url, logout_url] =
         [METADATA_PATH, SSO_PATH, LOGOUT_PATH].map(|path| endpoint_url_for(&realm.row, path));
-    Ok(Some(LocalIdp {
-        entity_id,
-        sign_in_url,
-        logout_url,
-        keys: keys.ok_or_else(|| AbortError::corrupt("key for SAML"))?,
-    }))
+    Ok(Some(LocalIdp { entity_id, sign_in_url, logout_url, keys: ring.to_saml_keys()? }))
 }
 
-/// Stores a key from [`SamlKeyPairs::generate`] unless the realm already has one. The cluster's upgrade must be
-/// finalised.
+/// Renders the metadata of the realm's identity provider.
 ///
 /// # Errors
-/// When storage fails, or this node is sealed.
-pub fn store_key_if_absent(tx: &mut Tx<'_>, realm: &RealmId, pem: &str) -> Result<TxDecision<()>, AbortError> {
-    if tx.get::<SamlKeys>(realm)?.is_some() {
-        return Ok(TxDecision::NoWrite(()));
-    }
-    let SealedValue(sealed) = tx.seal::<SamlKeys>(realm, pem.as_bytes())?;
-    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-    let _ = tx.put::<SamlKeys>(realm.clone(), SamlKey { sealed_pem: sealed })?;
-    Ok(TxDecision::Commit(()))
+/// When storage fails.
+pub fn render_metadata(read: &impl Read, realm: &StoredRecord<Realms>, idp: &LocalIdp) -> Result<String, AbortError> {
+    let info = entity_info::load(read, realm, &realm.row.saml_idp_categories)?;
+    Ok(idp.render_metadata(&info, realm.row.affiliation_scope()))
+}
+
+/// Returns the certificate of the identity provider's signing key, in PEM.
+#[must_use]
+pub fn render_certificate(idp: &LocalIdp) -> String {
+    idp.keys.certificates().take(1).map(woad_saml::certificate::to_pem).collect()
 }

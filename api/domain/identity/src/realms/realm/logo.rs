@@ -39,6 +39,18 @@ pub struct Logo {
     pub png: Vec<u8>,
 }
 
+impl Logo {
+    /// Returns the width and the height in pixels.
+    pub(crate) fn dimensions(&self) -> Option<[u32; 2]> {
+        read_dimensions(&self.png)
+    }
+}
+
+fn read_dimensions(png: &[u8]) -> Option<[u32; 2]> {
+    let (width, rest) = png.strip_prefix(PNG_HEADER)?.split_first_chunk::<4>()?;
+    Some([u32::from_be_bytes(*width), u32::from_be_bytes(*rest.first_chunk::<4>()?)])
+}
+
 /// Logos by realm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Logos;
@@ -84,12 +96,9 @@ pub fn validate(png: &[u8]) -> Result<(), LogoError> {
     if png.len() > MAX_LOGO_BYTES {
         return Err(LogoError::TooLarge);
     }
-    let rest = png.strip_prefix(PNG_HEADER).ok_or(LogoError::NotPng)?;
-    let (width, rest) = rest.split_first_chunk::<4>().ok_or(LogoError::NotPng)?;
-    let (height, _) = rest.split_first_chunk::<4>().ok_or(LogoError::NotPng)?;
-    if !rest.windows(PNG_END.len()).any(|bytes| bytes == PNG_END) {
+    let sides = read_dimensions(png).ok_or(LogoError::NotPng)?;
+    if !png.windows(PNG_END.len()).any(|bytes| bytes == PNG_END) {
         return Err(LogoError::Truncated);
     }
-    let sides = [u32::from_be_bytes(*width), u32::from_be_bytes(*height)];
     if sides.iter().all(|side| (1..=MAX_LOGO_SIDE).contains(side)) { Ok(()) } else { Err(LogoError::InvalidDimensions) }
 }

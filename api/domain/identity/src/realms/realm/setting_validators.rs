@@ -4,6 +4,7 @@
 use std::fmt::Display;
 
 use regex::RegexBuilder;
+use woad_saml::category;
 
 use super::colour::Colour;
 use super::editable_fields::EditableFields;
@@ -14,6 +15,7 @@ use super::settings::Settings;
 use crate::clients::client::registration::{document, is_offerable};
 use crate::lifecycle::email_template;
 use crate::protocols::openid_federation;
+use crate::text;
 use crate::tokens::scope::ScopeList;
 use crate::users::group::GroupList;
 use crate::users::user::validation;
@@ -31,6 +33,8 @@ const MAX_FIELD_LIST_BYTES: usize = 2048;
 
 /// The maximum number of bytes in a list of groups, which is read with every request to the realm.
 const MAX_LIST_BYTES: usize = 4096;
+/// The maximum number of characters in a name or a description.
+const MAX_LINE_CHARS: usize = 256;
 
 type ValidationResult = Result<(), String>;
 
@@ -77,6 +81,17 @@ pub(super) fn up_to(other: fn(&Settings) -> u32) -> impl Fn(&u32, &Settings) -> 
 
 pub(super) fn web_url(url: &str, _: &Settings) -> ValidationResult {
     require(validation::check_url("", url).is_ok(), "a URL that starts with https:// or http://")
+}
+
+pub(super) fn single_line(line: &str, _: &Settings) -> ValidationResult {
+    require(text::validate(line, 0, MAX_LINE_CHARS).is_ok(), "one line of at most 256 characters")
+}
+
+pub(super) fn entity_categories(list: &str, _: &Settings) -> ValidationResult {
+    require(
+        list.len() <= MAX_FIELD_LIST_BYTES && category::split(list).all(category::is_valid),
+        category::EXPECTED_VALUES,
+    )
 }
 
 pub(super) fn on_or_off(mode: &str, _: &Settings) -> ValidationResult {

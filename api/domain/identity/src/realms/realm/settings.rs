@@ -12,9 +12,9 @@ use super::record::Realm;
 use super::registration_mode::RegistrationMode;
 use super::setting_type::SettingType;
 use super::setting_validators::{
-    anchors, any, bounded_text, colour, document_sources, domain_name, editable_fields, email_address, entity_ids,
-    groups, language, on_or_off, password_pattern, profile_fields, registration_scopes, scim_include, trust_marks,
-    up_to, urn, web_url, within, zero_or_within,
+    anchors, any, bounded_text, colour, document_sources, domain_name, editable_fields, email_address,
+    entity_categories, entity_ids, groups, language, on_or_off, password_pattern, profile_fields, registration_scopes,
+    scim_include, single_line, trust_marks, up_to, urn, web_url, within, zero_or_within,
 };
 use crate::access::Permission;
 use crate::json::given;

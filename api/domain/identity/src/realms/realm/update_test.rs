@@ -114,6 +114,14 @@ fn every_setting_round_trips_through_the_record() {
         federation_required_marks: Some("https://refeds.org/sirtfi".into()),
         federation_authorities: Some("https://superior.example".into()),
         federation_trust_marks: Some("e30.eyJ0cnVzdF9tYXJrX3R5cGUiOiJhIn0.AA".into()),
+        operator_name: Some("The Lab".into()),
+        operator_url: Some("https://lab.example/".into()),
+        service_description: Some("Sign-in".into()),
+        information_url: Some("https://lab.example/about".into()),
+        technical_contact: Some("t@lab.example".into()),
+        security_contact: Some("s@lab.example".into()),
+        administrative_contact: Some("a@lab.example".into()),
+        saml_idp_categories: Some("sirtfi".into()),
     };
     let row = patch_realm(&fixture, &settings_patch(full_patch.clone())).unwrap().row;
     let settings = row.settings().unwrap();

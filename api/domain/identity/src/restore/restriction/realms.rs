@@ -10,7 +10,21 @@ use crate::restore::diff::RowChange;
 use crate::users::identity_source::{IdentitySource, IdentitySources, SamlIdps};
 
 /// Settings on which no access depends. A change of any other setting is reported.
-const NOT_COMPARED: [&str; 5] = ["accent_colour", "support_url", "support_mail", "privacy_url", "mail_language"];
+const NOT_COMPARED: [&str; 13] = [
+    "accent_colour",
+    "support_url",
+    "support_mail",
+    "privacy_url",
+    "mail_language",
+    "operator_name",
+    "operator_url",
+    "service_description",
+    "information_url",
+    "technical_contact",
+    "security_contact",
+    "administrative_contact",
+    "saml_idp_categories",
+];
 
 // `woad_settings::realm_settings!` below calls this with every entry of its list.
 macro_rules! declare {

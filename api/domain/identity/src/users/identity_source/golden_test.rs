@@ -55,7 +55,7 @@ fn record_encoding_is_stable() {
             first_loaded_ms: 0,
         }],
         generation: 13,
-        email_conflict_ms: 0,
+        ..SyncState::default()
     };
     let idp = SamlIdpRecord {
         entity_id: "e".into(),
@@ -68,6 +68,7 @@ fn record_encoding_is_stable() {
         scopes: vec!["s".into()],
         categories: vec!["c".into()],
         valid_until: Some(10),
+        ..SamlIdpRecord::default()
     };
     let idp_session = crate::authentication::session::SamlIdpSession {
         source: "m".into(),

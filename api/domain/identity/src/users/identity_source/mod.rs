@@ -8,6 +8,7 @@ mod group_binding;
 mod posted_response;
 mod record;
 mod saml_idp;
+pub(crate) mod saml_rejection;
 mod scim_key;
 mod sync_state;
 
@@ -20,6 +21,8 @@ pub use group_binding::{BindingsByExternalId, BindingsOfDirectoryGroup, GroupBin
 pub use posted_response::{PostedSamlResponse, PostedSamlResponses};
 pub use record::{IdentitySource, IdentitySources, SourcesOfRealm};
 pub use saml_idp::{SamlIdpRecord, SamlIdps};
+pub(crate) use saml_rejection::SamlRejections;
+pub use saml_rejection::{SamlRejection, SamlRejectionCause, list_saml_rejections};
 pub use scim_key::{ScimKey, ScimKeys, ScimKeysOfSource, find_valid_key, is_key_valid};
 pub use sync_state::{MetadataFeed, SyncReport, SyncState, SyncStates};
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use raft_store_core::{ClusterLevel, Table, TableId};
+use woad_saml::Contact;
 
 use crate::ids::{RealmId, SourceId};
 use crate::tables;
@@ -41,6 +42,21 @@ pub struct SamlIdpRecord {
     /// When the IdP's own metadata entry expires, in seconds since 1970.
     #[prost(uint64, optional, tag = "10")]
     pub valid_until: Option<u64>,
+    /// The URL at which users sign in with the HTTP-POST binding.
+    #[prost(string, tag = "11")]
+    pub post_sign_in_url: String,
+    /// The federation that registered it.
+    #[prost(string, tag = "12")]
+    pub registrar: String,
+    /// The page for users whose sign-in failed.
+    #[prost(string, tag = "13")]
+    pub error_url: String,
+    /// Its operator's contacts.
+    #[prost(message, repeated, tag = "14")]
+    pub contacts: Vec<Contact>,
+    /// When it was fetched on demand from a metadata query service, as cluster time in ms; zero if it is from a feed.
+    #[prost(uint64, tag = "15")]
+    pub fetched_ms: u64,
 }
 
 /// SAML IdPs by realm, identity source, and the SHA-256 hashes of their feed's URL and of their entity ID.

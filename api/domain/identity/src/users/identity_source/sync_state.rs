@@ -141,6 +141,10 @@ pub struct SyncState {
     #[prost(uint64, tag = "14")]
     #[serde(skip)]
     pub email_conflict_ms: u64,
+    /// When a user last signed in with an identifier that another account has in another spelling. Since level 4.
+    #[prost(uint64, tag = "15")]
+    #[serde(skip)]
+    pub duplicate_identifier_ms: u64,
 }
 
 /// Synchronisation states by realm and identity source.

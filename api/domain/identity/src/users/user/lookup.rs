@@ -12,7 +12,7 @@ use crate::RecordKey as _;
 use crate::ids::{RealmId, UserId};
 use crate::text::fold;
 
-fn is_not_deleted(stored: &StoredRecord<Users>) -> bool {
+pub(super) fn is_not_deleted(stored: &StoredRecord<Users>) -> bool {
     stored.row.status != UserStatus::Deleting.to_stored()
 }
 

@@ -11,6 +11,7 @@ mod create;
 mod delete;
 mod distinguished_name;
 mod end_time;
+pub(crate) mod equivalent_identity;
 mod labels_and_attributes;
 mod linked_identity;
 pub(crate) mod lookup;
@@ -52,6 +53,7 @@ pub use delete::{DeleteUserError, PurgeProgress, delete, list_being_deleted, pur
 pub(crate) use delete::{purge, write_tombstone};
 pub use distinguished_name::{DistinguishedName, InvalidDnError};
 pub use end_time::set_end_time;
+pub use equivalent_identity::UsersByCanonicalIdentity;
 pub use labels_and_attributes::{remove_attribute, remove_label, set_attribute, set_label};
 pub use linked_identity::{IdentityKind, LinkIdentityError, UnlinkIdentityError, link_identity, unlink_identity};
 pub use lookup::is_active;

@@ -217,6 +217,7 @@ impl Table for Users {
         Administrators,
         UsersBeingDeleted,
         UsersByFullName,
+        super::UsersByCanonicalIdentity,
     );
     type Sets = (UsersWithEmail, RealmAdministrators);
     const ID: TableId = tables::USERS;

@@ -3,19 +3,20 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use raft_store_core::{Read, Tx, View};
+use raft_store_core::{Freshness, Read, StoredRecord, Tx, View};
 use serde_json::Value;
 use woad_admin_api::Secret;
-use woad_admin_api::configuration::ItemFields;
+use woad_admin_api::configuration::{DesiredItem, ItemFields};
 use woad_admin_api::duration::parse_seconds;
+use woad_connectors::SourceRequestContext;
 use woad_http::Problem;
 use woad_identity::clients::client::{
     self, ClientPatch, ClientSecret, MAX_PAGE, MIN_SECRET_CHARS, NewClient, RevocationScope,
 };
-use woad_identity::transaction_step::TransactionStep as _;
+use woad_identity::transaction_step::{self, TransactionStep as _};
 use woad_identity::{ClientId, RecordKey as _, access};
 
-use super::NamePage;
+use super::{NamePage, PreparedInput};
 use crate::call::bad_request;
 use crate::configuration::item::{
     ConfigContext, ConfigResult, StoredItem, WriteReport, parse_fields, to_all_fields, to_non_empty_fields, zero_value,
@@ -24,6 +25,10 @@ use crate::configuration::item::{
 const SECRET: &str = "secret";
 /// Only the values extracted from the SAML metadata are stored, so it is handled like a secret.
 const METADATA: &str = "saml_metadata";
+const METADATA_URL: &str = "saml_metadata_url";
+const ENTITY_ID: &str = "saml_entity_id";
+const ACS_URL: &str = "saml_acs_url";
+const LOGOUT_URI: &str = "backchannel_logout_uri";
 /// How long the old secret stays valid when the file's secret changes. It is not stored.
 const KEEP_OLD: &str = "keep_old_secret";
 const DISABLED: &str = "disabled";
@@ -35,7 +40,7 @@ const OWNER_FIELDS: [&str; 2] = ["owner_scope", "locked_fields"];
 static SETTABLE_FIELDS: LazyLock<ItemFields> = LazyLock::new(|| {
     let mut fields = to_all_fields(&ClientPatch::default());
     fields.extend(
-        ["saml_name_id", "saml_attributes", "saml_encrypt", "saml_minimum_context"]
+        ["saml_name_id", "saml_attributes", "saml_encrypt", "saml_minimum_context", METADATA_URL, ENTITY_ID, ACS_URL]
             .map(|name| (name.to_owned(), Value::Null)),
     );
     fields.retain(|name, _| !OWNER_FIELDS.contains(&name.as_str()));
@@ -64,6 +69,16 @@ pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> Con
     let mut fields =
         to_non_empty_fields(&crate::clients::to_client_object(read, &context.realm, &stored.key.1, &stored.row)?);
     fields.retain(|name, _| SETTABLE_FIELDS.contains_key(name));
+    // A file has only the fields that do not follow from the metadata, or it would contradict the next version.
+    if let Some(saml) = &stored.row.saml {
+        let is_refreshed = !saml.metadata_url.is_empty();
+        fields.retain(|name, _| match name.as_str() {
+            ENTITY_ID => saml.is_manual,
+            "redirect_uris" => !saml.is_manual && !is_refreshed,
+            LOGOUT_URI => !is_refreshed || saml.service_provider.soap_logout_url != stored.row.backchannel_logout_uri,
+            _ => true,
+        });
+    }
     fields.extend((!stored.row.active).then(|| (DISABLED.to_owned(), true.into())));
     let secrets_set_at_ms = stored.row.secrets.iter().map(|secret| secret.created_ms).max().unwrap_or_default();
     Ok(Some(StoredItem { secrets_set_at_ms, ..StoredItem::new(&name, fields) }))
@@ -94,11 +109,7 @@ fn parse_overlap(desired: &ItemFields) -> Result<Option<u32>, Problem> {
 }
 
 /// Builds a patch of the fields that differ. An omitted field is unset.
-fn build_patch(
-    desired: &ItemFields,
-    old: Option<&StoredItem>,
-    metadata: Option<&Secret>,
-) -> Result<ClientPatch, Problem> {
+fn build_patch(desired: &ItemFields, old: Option<&StoredItem>, metadata: Option<&str>) -> Result<ClientPatch, Problem> {
     let mut patch_fields = desired.clone();
     let stored = old.map(|old| old.fields.clone()).unwrap_or_default();
     if let Some(field) = [SECRET, METADATA].into_iter().find(|field| patch_fields.contains_key(*field)) {
@@ -115,17 +126,67 @@ fn build_patch(
     add_implied_fields(&mut patch_fields);
     // A new client would get the realm's default scopes, and lose them at the next apply.
     patch_fields.entry("scope").or_insert_with(|| "".into());
-    let follows_metadata =
-        |name: &str| metadata.is_some() && matches!(name, "redirect_uris" | "backchannel_logout_uri");
+    let follows_metadata = |name: &str| metadata.is_some() && matches!(name, "redirect_uris" | LOGOUT_URI);
     for (name, value) in stored.iter().filter(|(name, _)| !follows_metadata(name)) {
         patch_fields.entry(name).or_insert_with(|| zero_value(value));
     }
     patch_fields.retain(|name, value| name != DISABLED && stored.get(name) != Some(value));
     Ok(ClientPatch {
-        saml_metadata: metadata.map(|text| text.0.to_string()),
+        saml_metadata: metadata.map(str::to_owned),
+        resets_saml_logout_uri: !desired.contains_key(LOGOUT_URI),
         allows_forward_references: true,
         ..parse_fields(&patch_fields)?
     })
+}
+
+/// Fetches the SAML metadata of a client whose file has only its URL. An unchanged URL is left to the hourly refresh, so
+/// that an application's outage does not prevent other changes.
+pub(super) async fn fetch_metadata(context: &ConfigContext, desired: &DesiredItem) -> Result<Option<String>, Problem> {
+    let Some(fields) = desired.fields.as_ref().filter(|fields| fields.contains_key(METADATA_URL)) else {
+        return Ok(None);
+    };
+    let request = context.renewed_request();
+    let stored = context.services.store.view(&request, Freshness::Linearizable, |view| {
+        transaction_step::split_abort(read(view, context, &desired.name))
+    });
+    let is_unchanged = |old: StoredItem| {
+        [METADATA_URL, ENTITY_ID, LOGOUT_URI].into_iter().all(|name| old.fields.get(name) == fields.get(name))
+    };
+    if stored.await?.value?.is_some_and(is_unchanged) || desired.secrets.contains_key(METADATA) {
+        return Ok(None);
+    }
+    let saml_metadata_url = fields.get(METADATA_URL).and_then(Value::as_str).map(str::to_owned);
+    let mut patch = ClientPatch { saml_metadata_url, ..ClientPatch::default() };
+    let request_context = SourceRequestContext { services: &context.services, request, caller: context.caller.clone() };
+    crate::clients::fetch_saml_metadata(&request_context, &context.realm, &mut patch).await?;
+    Ok(patch.saml_metadata)
+}
+
+/// Lists the fields in a file that SAML overrides or leaves without effect. Invalid fields are reported by the plan.
+pub(super) fn list_saml_warnings(
+    view: &View<'_>,
+    context: &ConfigContext,
+    desired: &DesiredItem,
+    fields: &ItemFields,
+) -> ConfigResult<Vec<String>> {
+    let metadata = desired.secrets.get(METADATA).map(|text| text.0.as_str());
+    let (Ok(id), Ok(patch)) = (parse_id(&desired.name), build_patch(fields, None, metadata)) else {
+        return Ok(Vec::new());
+    };
+    let stored = context.authorize_read(view)?.client(&id)?;
+    let mut warnings = patch.list_saml_overrides(stored.as_ref().map(|stored| &stored.row), view.level());
+    let mut row = stored.map(|stored| stored.row).unwrap_or_default();
+    if row.saml.is_some() || patch.describes_service_provider() {
+        row.scope = patch.scope.unwrap_or_default();
+        row.saml.get_or_insert_default().attributes = patch.saml_attributes.unwrap_or_default();
+        let client = StoredRecord::<client::Clients>::uncommitted((context.realm.clone(), id), row);
+        if client.row.scopes().is_ok() {
+            warnings.extend(
+                client::list_claim_warnings(view, &context.load_realm(view)?, &client)?.iter().map(ToString::to_string),
+            );
+        }
+    }
+    Ok(warnings.into_iter().map(|warning| format!("client {}: {warning}", desired.name)).collect())
 }
 
 pub(super) fn write(
@@ -135,7 +196,7 @@ pub(super) fn write(
     desired: &ItemFields,
     secrets: &BTreeMap<String, Secret>,
     old: Option<&StoredItem>,
-    random: &[u8; 64],
+    prepared: &PreparedInput,
 ) -> ConfigResult<WriteReport> {
     if let Some(other) = secrets.keys().find(|field| ![SECRET, METADATA].contains(&field.as_str())) {
         return Err(bad_request(format!("{other}: only {SECRET} and {METADATA} can be given by reference")).into());
@@ -153,7 +214,12 @@ pub(super) fn write(
         .map_or(Some(false), Value::as_bool)
         .ok_or_else(|| bad_request("disabled: must be true or false"))?;
     let overlap = parse_overlap(desired)?;
-    let mut fields = build_patch(desired, old, secrets.get(METADATA))?;
+    let mut fields = build_patch(
+        desired,
+        old,
+        secrets.get(METADATA).map(|text| text.0.as_str()).or(prepared.saml_metadata.as_deref()),
+    )?;
+    fields.is_saml_metadata_fetched = prepared.saml_metadata.is_some();
     // Files from release 0.3 lack this field, and applying them must not remove roles from a client's tokens.
     if !desired.contains_key("role_audiences")
         && context.authorize_read(tx)?.client(&id)?.is_some_and(|client| client.row.has_legacy_role_access())
@@ -177,7 +243,7 @@ pub(super) fn write(
     } else {
         access::authorize_chosen_client_id(tx, &realm.key, caller, &id)?;
         let new = NewClient { id: id.clone(), fields, dynamically_registered: false };
-        let generated = ClientSecret::from_random(random);
+        let generated = ClientSecret::from_random(&prepared.random);
         client::create(tx, &realm, &new, secret.as_ref().unwrap_or(&generated), caller).into_result()?;
     }
     if let Some(secret) = &secret {

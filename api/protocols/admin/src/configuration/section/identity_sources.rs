@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Freshness, Read, Tx};
+use raft_store_core::{Freshness, Read, Tx, View};
 use serde_json::Value;
 use woad_admin_api::configuration::{DesiredItem, ItemFields};
 use woad_connectors::{SourceRequestContext, with_generated_key};
@@ -75,10 +75,19 @@ pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> Con
         {
             "edugain"
         }
+        _ if status.settings.get(source_setting::CLIENT_AUTH.name).is_some_and(|method| method == "federation") => {
+            FEDERATED
+        }
         "ldap" => "openldap",
         kind => kind,
     })?;
-    let overrides = non_secret_settings(preset).filter_map(|entry| {
+    let issuer = context.load_realm(read)?.row.issuer;
+    let is_derived = |entry: &SourceSetting| {
+        preset.id == FEDERATED
+            && entry == source_setting::CLIENT_ID
+            && status.settings.get(entry.name).is_some_and(|id| *id == *issuer)
+    };
+    let overrides = non_secret_settings(preset).filter(|entry| !is_derived(entry)).filter_map(|entry| {
         let value = status.settings.get(entry.name).filter(|value| *value != default_value(preset, name, entry))?;
         Some((entry.name.to_owned(), value.as_str().into()))
     });
@@ -134,11 +143,18 @@ pub(super) async fn build_change(context: &ConfigContext, desired: &DesiredItem)
     {
         return Err(bad_request(format!("{PRESET}: the kind of an identity source cannot be changed")));
     }
-    let change = SourceChange {
+    let mut change = SourceChange {
         preset: stored.is_none().then(|| preset.id.to_owned()),
         values: build_values(preset, desired, fields)?,
         if_revision: None,
     };
+    // A file keeps naming the first key after a rollover.
+    if let Ok(id) = SourceId::parse(&desired.name) {
+        let is_replaced = |view: &View<'_>| change.repeats_replaced_key(view, &context.realm, &id);
+        if context.services.store.view(&request, Freshness::Linearizable, is_replaced).await?.value {
+            change.values.remove(source_setting::SAML_KEY.name);
+        }
+    }
     Ok(with_generated_key(
         &SourceRequestContext { services: &context.services, request, caller: context.caller.clone() },
         &context.realm,

@@ -29,6 +29,8 @@ pub(super) struct PreparedInput {
     /// Random bytes for a new group's ID or a new client's secret.
     random: [u8; 64],
     source_change: SourceChange,
+    /// The metadata that a client's `saml_metadata_url` returned.
+    saml_metadata: Option<String>,
 }
 
 pub(super) async fn prepare(context: &ConfigContext, desired: &DesiredItem) -> Result<PreparedInput, Problem> {
@@ -36,6 +38,11 @@ pub(super) async fn prepare(context: &ConfigContext, desired: &DesiredItem) -> R
     let is_source = desired.section == ConfigSection::IdentitySources;
     Ok(PreparedInput {
         random,
+        saml_metadata: if desired.section == ConfigSection::Clients {
+            clients::fetch_metadata(context, desired).await?
+        } else {
+            None
+        },
         source_change: if is_source {
             identity_sources::build_change(context, desired).await?
         } else {
@@ -130,7 +137,9 @@ pub(super) fn list_warnings(
             Ok(claims::list_warnings(&desired.name, fields))
         }
         (ConfigSection::Clients, Some(fields)) => {
-            Ok(Vec::from_iter(woad_admin_api::client::find_warning(&desired.name, fields)))
+            let mut warnings = clients::list_saml_warnings(view, context, desired, fields)?;
+            warnings.extend(woad_admin_api::client::find_warning(&desired.name, fields));
+            Ok(warnings)
         }
         _ => Ok(Vec::new()),
     }
@@ -169,7 +178,7 @@ pub(super) fn write(
             identity_sources::validate_group_parent(tx, context, fields, old)?;
             return identity_sources::write(tx, context, name, &prepared.source_change);
         }
-        ConfigSection::Clients => return clients::write(tx, context, name, fields, secrets, old, &prepared.random),
+        ConfigSection::Clients => return clients::write(tx, context, name, fields, secrets, old, prepared),
         ConfigSection::Aup => realm::write_aup(tx, context, fields)?,
         ConfigSection::Groups => groups::write(tx, context, name, fields, old, &prepared.random)?,
         ConfigSection::Scopes => scopes::write(tx, context, name, fields)?,

@@ -1,6 +1,5 @@
 //! `/login/with/{id}/back` and `/openid_connect_login`: the callback with a provider's authorization response.
 
-use std::fmt::Display;
 use std::sync::Arc;
 
 use axum::response::Response;
@@ -10,10 +9,9 @@ use woad_connectors::oidc_upstream::{UpstreamLoginError, UpstreamLoginOutcome, h
 use woad_connectors::{SourceConnector, SourceRequestContext};
 use woad_http::metrics::SignInOutcome;
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_http::{AUTH_FAILURE_EVENT, Services, cookie};
+use woad_http::{Services, cookie};
 use woad_identity::authentication::session::Amr;
 use woad_identity::authentication::signin::SignInProgress;
-use woad_identity::events::rejection::RejectionKind;
 use woad_identity::realms::realm;
 use woad_identity::text::to_single_line;
 use woad_identity::tokens::credential_holder::PresentedCredential;
@@ -25,9 +23,10 @@ use woad_identity_sources::{MappingError, SourceConfig, SourceKind, source_setti
 use woad_ui::urls;
 
 use super::failure::ProviderFailureReason;
+use super::rejection::{log_and_redirect, reject};
 use super::start::{FORCE_LOGIN, MFA, redirect_to_hinted, repeat_url};
 use crate::error::PageError;
-use crate::login::{new_session, record_credential_failure, record_rejection, redirect_after_login};
+use crate::login::{new_session, record_credential_failure, redirect_after_login};
 use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
 use crate::{page, saved_target};
@@ -50,39 +49,6 @@ pub(crate) async fn indigo_callback(services: Services, call: PageCall) -> Resul
         .view(Freshness::Local, |view| redirect_to_hinted(&page_request, view, page_request.call.query.get("iss"), ""))
         .await?;
     Ok(redirect.unwrap_or_else(|| page::see_other("/login")))
-}
-
-/// Logs and counts a failed sign-in, and redirects to the sign-in page. The user sees `failure`; `log_detail` is only
-/// logged.
-fn reject(
-    page_request: &PageRequest,
-    source: &SourceConfig,
-    issuer: &str,
-    continuation: &str,
-    failure: ProviderFailureReason,
-    log_detail: &dyn Display,
-) -> Response {
-    if failure != ProviderFailureReason::Unavailable {
-        record_rejection(page_request, RejectionKind::SignIn, None);
-    }
-    log_and_redirect(page_request, source, issuer, continuation, failure, log_detail)
-}
-
-fn log_and_redirect(
-    page_request: &PageRequest,
-    source: &SourceConfig,
-    issuer: &str,
-    continuation: &str,
-    failure: ProviderFailureReason,
-    log_detail: &dyn Display,
-) -> Response {
-    tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", manager = %source.id, idp = issuer, reason = %log_detail, "sign-in at an identity provider rejected");
-    if failure == ProviderFailureReason::Unavailable {
-        page_request.services.metrics.record_sign_in(SignInOutcome::Unavailable);
-    } else {
-        page_request.services.metrics.record_sign_in(SignInOutcome::Rejected);
-    }
-    failure.redirect_to_login(source, continuation)
 }
 
 async fn sign_in_user(

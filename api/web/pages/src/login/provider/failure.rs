@@ -1,12 +1,16 @@
 //! Failed sign-ins at an identity provider. The user is redirected to the sign-in page, which shows the reason.
 
+use askama::filters::Safe;
 use axum::response::Response;
 use raft_store_core::{AbortError, Read};
+use woad_identity_sources::saml_sp::idps;
 use woad_identity_sources::{SourceConfig, source_setting};
 use woad_ui::urls;
 
 use crate::page;
 use crate::page_request::PageRequest;
+use crate::saml::page::describe_idp;
+use crate::saml::sp::IDP;
 
 const FAILED: &str = "failed";
 const PROVIDER: &str = "provider";
@@ -36,10 +40,12 @@ pub(crate) enum ProviderFailureReason {
     Ambiguous,
     /// The provider was asked to authenticate the user again, and did not.
     NotReauthenticated,
+    /// The chosen SAML IdP is blocked, unknown or excluded by a filter.
+    IdpNotAllowed,
 }
 
 impl ProviderFailureReason {
-    const ALL: [Self; 11] = [
+    const ALL: [Self; 12] = [
         Self::Unavailable,
         Self::Declined,
         Self::InvalidResponse,
@@ -51,6 +57,7 @@ impl ProviderFailureReason {
         Self::IdentifierOutOfScope,
         Self::Ambiguous,
         Self::NotReauthenticated,
+        Self::IdpNotAllowed,
     ];
 
     const fn message_key(self) -> &'static str {
@@ -66,23 +73,27 @@ impl ProviderFailureReason {
             Self::IdentifierOutOfScope => "saml-out-of-scope",
             Self::Ambiguous => "saml-ambiguous",
             Self::NotReauthenticated => "provider-not-recent",
+            Self::IdpNotAllowed => "saml-not-allowed",
         }
     }
 
-    /// Redirects the browser to the sign-in page. `continuation` is the continuation to resume after the sign-in.
-    pub(crate) fn redirect_to_login(self, source: &SourceConfig, continuation: &str) -> Response {
+    /// Redirects the browser to the sign-in page. `idp` is the entity ID of a SAML IdP, or empty.
+    pub(crate) fn redirect_to_login(self, source: &SourceConfig, idp: &str, continuation: &str) -> Response {
         page::see_other(&urls::build(
             "/login",
-            &[("continue", continuation), (FAILED, self.message_key()), (PROVIDER, source.id.as_str())],
+            &[("continue", continuation), (FAILED, self.message_key()), (PROVIDER, source.id.as_str()), (IDP, idp)],
         ))
     }
 }
+
+/// The reason for a failure, and the sentence that names the SAML IdP.
+type FailureMessage = (String, Option<Safe<String>>);
 
 /// Returns the message for the sign-in page, if its URL specifies a failure.
 pub(in crate::login) fn failure_message(
     page_request: &PageRequest,
     read: &impl Read,
-) -> Result<Option<String>, AbortError> {
+) -> Result<Option<FailureMessage>, AbortError> {
     let query = &page_request.call.query;
     let Some(failure) =
         ProviderFailureReason::ALL.into_iter().find(|failure| query.get(FAILED) == Some(failure.message_key()))
@@ -92,8 +103,12 @@ pub(in crate::login) fn failure_message(
     let source = SourceConfig::list_providers(read, &page_request.call.realm.key)?
         .into_iter()
         .find(|source| query.get(PROVIDER) == Some(source.id.as_str()));
-    Ok(source.map(|source| match source.text(source_setting::REQUIRE_MESSAGE) {
+    let Some(source) = source else { return Ok(None) };
+    let entity_id = query.get(IDP).unwrap_or_default();
+    let source = source.with_idp_rules(entity_id).unwrap_or(source);
+    let message = match source.text(source_setting::REQUIRE_MESSAGE) {
         custom if failure == ProviderFailureReason::RuleNotMet && !custom.is_empty() => custom.to_owned(),
         _ => page_request.lang.with(failure.message_key(), "provider", source.display_name()),
-    }))
+    };
+    Ok(Some((message, idps::find(read, &source, entity_id)?.map(|idp| describe_idp(page_request.lang, &idp)))))
 }

@@ -5,6 +5,7 @@ pub(crate) mod callback;
 pub(crate) mod failure;
 mod first_login;
 mod logout;
+pub(crate) mod rejection;
 pub(crate) mod start;
 
 pub(crate) use callback::{callback_get, callback_post, indigo_callback};

@@ -166,16 +166,16 @@ pub(crate) async fn start_sign_in(
         continuation,
     );
     login_state.is_mfa_unsupported = page_request.call.query.has(MFA_UNSUPPORTED);
-    let location = if connector.source().kind.is_oauth() {
+    login_state.follows_unsolicited = page_request.call.query.has(crate::saml::sp::UNSOLICITED);
+    let mut response = if connector.source().kind.is_oauth() {
         let Ok(metadata) = connector.metadata().await else {
-            return Ok(ProviderFailureReason::Unavailable.redirect_to_login(connector.source(), continuation));
+            return Ok(ProviderFailureReason::Unavailable.redirect_to_login(connector.source(), "", continuation));
         };
-        login_state.authorization_url(&realm.row, connector.source(), &metadata, continuation, now)
+        page::see_other(&login_state.authorization_url(&realm.row, connector.source(), &metadata, continuation, now))
     } else {
-        crate::saml::sp::build_sign_in_url(&page_request, &connector, &login_state, continuation).await?
+        crate::saml::sp::send_request(&page_request, &connector, &login_state, continuation).await?
     };
     let cookie_value = page_request.view(Freshness::Local, |view| login_state.to_cookie(view, &realm.key)).await?;
-    let mut response = page::see_other(&location);
     response.headers_mut().extend(cookie::UPSTREAM_LOGIN.set(&cookie_value, None).map(|cookie| (SET_COOKIE, cookie)));
     Ok(response)
 }

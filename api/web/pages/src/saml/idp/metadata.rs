@@ -6,21 +6,23 @@ use raft_store_core::{ClusterLevel, Freshness, Read as _};
 use tokio::sync::Mutex;
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
+use woad_identity::protocols::federation_key::{self, FederationEntity};
 use woad_identity::protocols::saml_idp::{self, LocalIdp, SamlKeyPairs, SamlRequestError};
 
 use crate::error::PageError;
-use crate::layout;
 use crate::page_request::PageRequest;
+use crate::saml::page::{RejectionDetails, render_rejection};
 
 /// Serialises key generation: anyone can request the metadata of a realm without a key, and generating one takes a
 /// second of CPU time.
 static KEY_GENERATION_LOCK: Mutex<()> = Mutex::const_new(());
 
-/// Returns the realm as a SAML identity provider, generating its key on first use.
+/// Returns the realm as a SAML identity provider, generating its key on first use. The read is linearizable, so that no
+/// node signs with a retired key or publishes metadata without a new one.
 pub(super) async fn load_identity_provider(page_request: &PageRequest) -> Result<LocalIdp, PageError> {
     let realm = &page_request.call.realm;
     if let Some(identity_provider) =
-        page_request.view(Freshness::Local, |view| saml_idp::load_provider(view, realm)).await?
+        page_request.view(Freshness::Linearizable, |view| saml_idp::load_provider(view, realm)).await?
     {
         return Ok(identity_provider);
     }
@@ -35,7 +37,9 @@ pub(super) async fn load_identity_provider(page_request: &PageRequest) -> Result
         let generated =
             tokio::task::spawn_blocking(move || (SamlKeyPairs::generate(&name, now.seconds()), guard)).await;
         let Ok((Ok(pem), _alone)) = generated else { return Err(page_request.fail(PageErrorKind::Unavailable)) };
-        page_request.transact(|tx| saml_idp::store_key_if_absent(tx, &realm.key, &pem)).await?;
+        page_request
+            .transact(|tx| federation_key::store_first_key(tx, &realm.key, &FederationEntity::SamlIdp, pem.as_bytes()))
+            .await?;
     }
     page_request
         .view(Freshness::Linearizable, |view| saml_idp::load_provider(view, realm))
@@ -46,15 +50,27 @@ pub(super) async fn load_identity_provider(page_request: &PageRequest) -> Result
 /// Handles `GET /saml/idp/metadata`.
 pub(super) async fn metadata(services: Services, call: PageCall) -> Result<Response, PageError> {
     let page_request = PageRequest::new(services, call);
-    let document = load_identity_provider(&page_request)
-        .await?
-        .render_metadata(&layout::organisation_name(&page_request.call.realm));
+    let idp = load_identity_provider(&page_request).await?;
+    let realm = &page_request.call.realm;
+    let document = page_request.view(Freshness::Local, |view| saml_idp::render_metadata(view, realm, &idp)).await?;
     Ok(([(CONTENT_TYPE, "application/samlmetadata+xml")], document).into_response())
+}
+
+/// Handles `GET /saml/idp/certificate`, for applications that do not read metadata.
+pub(super) async fn certificate(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let idp = load_identity_provider(&PageRequest::new(services, call)).await?;
+    Ok(([(CONTENT_TYPE, "text/plain; charset=utf-8")], saml_idp::render_certificate(&idp)).into_response())
 }
 
 pub(super) async fn reject(page_request: &PageRequest, reason: &SamlRequestError) -> Result<Response, PageError> {
     tracing::info!(reason = %reason.log_detail(), "request from a SAML client rejected");
     let is_malformed = matches!(reason, SamlRequestError::Message(error) if error.is_malformed());
     let keys = ["saml-application-rejected-title", "saml-application-rejected"];
-    crate::saml::page::render_rejection(page_request, keys, &reason.to_string(), is_malformed, "").await
+    render_rejection(
+        page_request,
+        keys,
+        RejectionDetails { reason: reason.to_string(), is_malformed, sender: None },
+        "",
+    )
+    .await
 }

@@ -15,13 +15,14 @@ use woad_identity::opaque_token::{OpaqueToken, TokenHash};
 use woad_identity::text::to_single_line;
 use woad_identity_sources::oidc_upstream::{CallbackError, UpstreamLoginState};
 use woad_identity_sources::saml_sp::response::{self, VerifiedResponse};
-use woad_identity_sources::saml_sp::{ACS_PATH, ReceivedMessage, SamlError, idps};
+use woad_identity_sources::saml_sp::{ACS_PATH, ReceivedMessage, SamlError, build_service_provider, idps};
 use woad_identity_sources::{SourceConfig, SourceKind, source_setting};
 use woad_ui::urls;
 
-use super::authn_request::IDP;
 use super::discovery;
+use super::parameters::{IDP, UNSOLICITED};
 use super::rejection::{ClaimedSender, SamlMessageError, reject_sign_in};
+use super::unsolicited::restart_sign_in;
 use crate::error::PageError;
 use crate::factor::fall_back_to_enrolment;
 use crate::login::provider::callback::{clear_login_state, complete_sign_in, load_login_state};
@@ -39,6 +40,7 @@ const REQUEST_PARAM: &str = "request";
 const RELAY_STATE: &str = "RelayState";
 /// The maximum number of characters of a status or a request ID. Neither is signed.
 const MAX_PARAM_CHARS: usize = 200;
+const MAX_ENTITY_ID_CHARS: usize = 1024;
 
 async fn verify_response(
     page_request: &PageRequest,
@@ -50,17 +52,18 @@ async fn verify_response(
     let load = |view: &View<'_>| {
         let connector = SourceConnector::get(&page_request.services, view, &realm.key, source_id)?
             .filter(|connector| connector.source().is_on(source_setting::ENABLED));
-        let idp =
-            connector.as_ref().map(|connector| idps::find(view, connector.source(), &received.issuer())).transpose()?;
-        Ok((connector.zip(idp.flatten()), view.now().0 / 1000))
+        let is_blocked = idps::is_blocked(view, &realm.key, &received.issuer())?;
+        let Some(connector) = connector.filter(|_| !is_blocked) else { return Ok((None, is_blocked, 0)) };
+        let found = idps::find(view, connector.source(), &received.issuer())?.zip(connector.load_sp_keys(view)?);
+        Ok((Some((connector, found)), is_blocked, view.now().seconds()))
     };
     // Read linearizably: a key that was removed from the metadata must not be accepted by a lagging replica.
-    let (Some((connector, idp)), now) = page_request.view(Freshness::Linearizable, load).await? else {
-        return Ok(Err(SamlMessageError::UnknownIssuer));
+    let (connector, idp, keys, now) = match page_request.view(Freshness::Linearizable, load).await? {
+        (Some((connector, Some((idp, keys)))), _, now) => (connector, idp, keys, now),
+        (_, true, _) => return Ok(Err(SamlMessageError::Blocked)),
+        _ => return Ok(Err(SamlMessageError::UnknownIssuer)),
     };
-    let Some(service_provider) = connector.service_provider(&realm.row) else {
-        return Ok(Err(SamlMessageError::UnknownIssuer));
-    };
+    let service_provider = build_service_provider(&realm.row, connector.source(), &keys);
     let assertion = service_provider.verify_response(received, &idp, now);
     Ok(assertion
         .map(|assertion| VerifiedResponse { assertion, relay_state: received.relay_state.clone() })
@@ -77,6 +80,10 @@ pub(crate) async fn acs_post(services: Services, call: UploadCall) -> Result<Res
     };
     let source_id = UpstreamLoginState::parse_source_id(received.in_response_to());
     let issuer = received.issuer();
+    if received.is_unsolicited_sign_in() {
+        let parameters = [(UNSOLICITED, "true"), (IDP, &to_single_line(&issuer, MAX_ENTITY_ID_CHARS))];
+        return Ok(page::see_other(&urls::build(ACS_PATH, &parameters)));
+    }
     let sender = ClaimedSender::new(source_id.as_ref().map_or("", SourceId::as_str), &issuer);
     let verified = match verify_response(&page_request, &received, source_id.as_ref()).await? {
         Ok(verified) => verified,
@@ -113,7 +120,7 @@ async fn handle_failure_status(
         return reject_sign_in(page_request, &sender, &SamlMessageError::WrongBrowser, continuation).await;
     }
     let status = to_single_line(param(DECLINED_PARAM), MAX_PARAM_CHARS);
-    if login_state.suggests_mfa(source) {
+    if login_state.suggests_mfa(source.with_idp_rules(param(IDP)).as_ref().unwrap_or(source)) {
         tracing::info!(manager = %source.id, idp = param(IDP), reason = status, "a SAML IdP declined a request for MFA");
         let demands: Vec<&str> =
             [MFA, MFA_UNSUPPORTED].into_iter().chain(login_state.forces_login.then_some(FORCE_LOGIN)).collect();
@@ -127,17 +134,18 @@ async fn consume_response(
     connector: &Arc<SourceConnector>,
     login_state: &UpstreamLoginState,
 ) -> Result<Response, PageError> {
-    let source = connector.source();
     let realm = &page_request.call.realm;
     let query = &page_request.call.query;
     let Some(token) = query.get(RESPONSE_PARAM).and_then(TokenHash::from_presented) else {
-        return handle_failure_status(page_request, source, login_state).await;
+        return handle_failure_status(page_request, connector.source(), login_state).await;
     };
     let verified = page_request
         .transact(|tx| response::redeem(tx, &realm.key, token))
         .await?
         .ok_or_else(|| page_request.fail(PageErrorKind::Stale))?;
     let issuer = &verified.assertion.issuer;
+    let connector = &connector.for_idp(issuer).map_err(|error| page_request.unavailable(error))?;
+    let source = connector.source();
     let continuation = login_state.continuation(&verified.relay_state);
     let outcome = saml_sp::handle_response(
         &SourceRequestContext::anonymous(&page_request.services, &page_request.call.context),
@@ -175,6 +183,9 @@ async fn consume_response(
 /// Handles `GET /saml/SSO`. A response is valid only in the browser that started the sign-in, and only once.
 pub(crate) async fn acs_get(services: Services, call: PageCall) -> Result<Response, PageError> {
     let page_request = PageRequest::new(services, call);
+    if page_request.call.query.has(UNSOLICITED) {
+        return restart_sign_in(&page_request).await;
+    }
     if page_request.call.cookie(cookie::UPSTREAM_LOGIN).is_none() {
         return reject_sign_in(&page_request, &ClaimedSender::default(), &SamlMessageError::WrongBrowser, "").await;
     }

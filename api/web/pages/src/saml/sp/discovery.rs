@@ -20,7 +20,7 @@ use woad_identity_sources::saml_sp::{IdpSearchIndex, IdpSummary, idps};
 use woad_identity_sources::source_setting;
 use woad_ui::urls;
 
-use super::authn_request::IDP;
+use super::parameters::IDP;
 use crate::error::PageError;
 use crate::i18n::Lang;
 use crate::layout::PageLayout;

@@ -43,14 +43,13 @@ pub(crate) async fn redirect_to_idp_logout(
         };
         let Some(idp) = idps::find(view, connector.source(), &idp_session.idp_entity_id)? else { return Ok(None) };
         let cookie_value = continuation::sign(view, &realm.key, ContinuationKind::PostLogoutRedirect, next.as_bytes())?;
-        Ok(Some((connector, idp, cookie_value, view.now().0 / 1000)))
+        Ok(Some((connector.load_sp_keys(view)?, connector, idp, cookie_value, view.now().0 / 1000)))
     };
-    let Some((connector, idp, cookie_value, now)) = page_request.view(Freshness::Local, load).await? else {
+    let Some((Some(keys), connector, idp, cookie_value, now)) = page_request.view(Freshness::Local, load).await? else {
         return Ok(None);
     };
-    let url = connector.service_provider(&realm.row).and_then(|service_provider| {
-        saml_sp::logout::build_request_url(&service_provider, &idp, idp_session, &id, now)
-    });
+    let service_provider = saml_sp::build_service_provider(&realm.row, connector.source(), &keys);
+    let url = saml_sp::logout::build_request_url(&service_provider, &idp, idp_session, &id, now);
     let Some(url) = url else { return Ok(None) };
     let listed = IdpSummary::from_idp(&idp);
     let name = if connector.source().is_on(source_setting::FEDERATION) {
@@ -71,17 +70,16 @@ async fn execute_logout_request(
     let load = |view: &View<'_>| {
         let mut candidates = Vec::new();
         for (source, idp) in idps::find_in_all_sources(view, &realm.key, &received.issuer())? {
-            candidates.extend(
-                SourceConnector::get(&page_request.services, view, &realm.key, &source.id)?
-                    .map(|connector| (connector, idp)),
-            );
+            if let Some(connector) = SourceConnector::get(&page_request.services, view, &realm.key, &source.id)? {
+                candidates.extend(connector.load_sp_keys(view)?.map(|keys| (connector, keys, idp)));
+            }
         }
         Ok((candidates, view.now().0 / 1000))
     };
     let (candidates, now) = page_request.view(Freshness::Linearizable, load).await?;
     let mut rejection = SamlMessageError::UnknownIssuer;
-    for (connector, idp) in &candidates {
-        let Some(service_provider) = connector.service_provider(&realm.row) else { continue };
+    for (connector, keys, idp) in &candidates {
+        let service_provider = saml_sp::build_service_provider(&realm.row, connector.source(), keys);
         let request = match service_provider.single_logout(idp).verify_request(received, now) {
             Ok(request) => request,
             Err(error) => {

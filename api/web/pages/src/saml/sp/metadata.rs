@@ -3,12 +3,11 @@
 
 use axum::response::{IntoResponse as _, Response};
 use http::header::CONTENT_TYPE;
-use raft_store_core::Freshness;
+use raft_store_core::{Freshness, View};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath};
 
 use crate::error::PageError;
-use crate::layout;
 use crate::page_request::PageRequest;
 use crate::path::SourcePath;
 
@@ -27,10 +26,11 @@ pub(crate) async fn default_metadata(services: Services, call: PageCall) -> Resu
 
 /// Serves the metadata, even for an identity source that is not enabled yet, since it has to be registered first.
 async fn serve(page_request: &PageRequest, path: Option<&SourcePath>) -> Result<Response, PageError> {
-    let connector =
-        page_request.view(Freshness::Linearizable, |view| super::find_source(page_request, path, view)).await?;
-    let realm = &page_request.call.realm;
-    let document = connector.and_then(|connector| connector.sp_metadata(&realm.row, &layout::organisation_name(realm)));
+    let render = |view: &View<'_>| match super::find_source(page_request, path, view)? {
+        Some(connector) => connector.render_sp_metadata(view, &page_request.call.realm),
+        None => Ok(None),
+    };
+    let document = page_request.view(Freshness::Linearizable, render).await?;
     let document = document.ok_or_else(|| page_request.fail(PageErrorKind::NotFound))?;
     Ok(([(CONTENT_TYPE, "application/samlmetadata+xml")], document).into_response())
 }

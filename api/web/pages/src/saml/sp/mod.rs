@@ -6,14 +6,17 @@ mod authn_request;
 mod discovery;
 mod logout;
 mod metadata;
+mod parameters;
 mod rejection;
+mod unsolicited;
 
 pub(crate) use acs::{acs_get, acs_post};
-pub(crate) use authn_request::indigo_login;
-pub(crate) use authn_request::{build_sign_in_url, redirect_to_hinted};
+pub(crate) use authn_request::{discovery_response, indigo_login};
+pub(crate) use authn_request::{redirect_to_hinted, send_request};
 pub(crate) use discovery::{IdpOption, find_last_used, list_idps, show_discovery};
 pub(crate) use logout::{redirect_to_idp_logout, resume_after_logout, single_logout_get, single_logout_post};
 pub(crate) use metadata::{default_metadata, metadata};
+pub(crate) use parameters::{IDP, UNSOLICITED};
 
 use std::sync::Arc;
 

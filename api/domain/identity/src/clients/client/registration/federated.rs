@@ -290,7 +290,7 @@ pub fn register_member(
         Ok(row) => row,
         Err(error) => return fail(error),
     };
-    if let Err(invalid) = sector::enforce(tx, &realm.key, id, old.as_ref(), &row) {
+    if let Err(invalid) = sector::enforce_for_member(tx, (&realm.key, id), &member.metadata, old.as_ref(), &row) {
         return fail(invalid.into());
     }
     let with_secret = matches!(member.cause, ResolutionCause::Explicit { .. }) && row.auth_method()?.needs_secret();

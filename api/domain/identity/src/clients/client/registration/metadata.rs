@@ -55,6 +55,12 @@ pub struct ClientMetadata {
     pub dpop_bound_access_tokens: Option<bool>,
     pub tls_client_certificate_bound_access_tokens: Option<bool>,
     pub software_statement: Option<String>,
+    /// Whether a federation vouches for the metadata.
+    #[serde(skip)]
+    pub is_federated: bool,
+    /// The redirect URIs that the document at `sector_identifier_uri` lists, if it was fetched.
+    #[serde(skip)]
+    pub sector_redirect_uris: Option<Vec<String>>,
 }
 
 /// The grant types that any client may register. `offline_access` adds `refresh_token` automatically.
@@ -168,6 +174,13 @@ impl ClientMetadata {
             Some("pairwise") if level >= ClusterLevel::RELEASE_0_3 => {}
             Some(_) => return invalid("subject_type", "must be a type that the discovery document lists"),
         }
+        if let Some(listed) = &self.sector_redirect_uris {
+            let sector = self.sector_identifier_uri.as_deref().and_then(sector_host);
+            let is_listed = self.redirect_uris.iter().flatten().all(|uri| listed.contains(uri));
+            let reason = "must be an https URL whose document lists all redirect_uris";
+            let select = |host| Ok(row.pairwise_sector.is_empty().then_some(host));
+            return sector.filter(|_| is_listed).map_or(invalid("sector_identifier_uri", reason), select);
+        }
         if !row.pairwise_sector.is_empty() {
             return Ok(None);
         }
@@ -210,7 +223,10 @@ impl ClientMetadata {
         }
         let method = non_empty(self.token_endpoint_auth_method.as_ref());
         let is_supported = |name: &str| {
-            AuthMethod::from_name(name).is_some_and(|candidate| discovery::AUTH_METHODS.contains(&candidate))
+            AuthMethod::from_name(name).is_some_and(|candidate| {
+                discovery::AUTH_METHODS.contains(&candidate)
+                    || (self.is_federated && candidate == AuthMethod::SelfSignedTlsClientAuth)
+            })
         };
         if method.is_some_and(|name| !is_supported(name)) {
             return invalid("token_endpoint_auth_method", "must be a method that the discovery document lists");
@@ -225,10 +241,15 @@ impl ClientMetadata {
         scopes: &ScopeList,
     ) -> Result<Vec<GrantType>, RegistrationError> {
         let mut grants = Vec::new();
+        let has_code = self.grant_types.iter().flatten().any(|name| name == GrantType::AuthorizationCode.name());
         for name in self.grant_types.iter().flatten() {
             let Some(grant) = GrantType::from_name(name) else {
                 return invalid("grant_types", "contains an unknown value");
             };
+            // A member publishes one list for all providers, which use the grant types that they support.
+            if self.is_federated && has_code && grant == GrantType::Implicit {
+                continue;
+            }
             let open = OPEN_GRANTS.contains(&grant) || (by_user && grant == GrantType::ClientCredentials);
             if !open && !row.allows_grant(grant) {
                 return Err(RegistrationError::GrantNotAllowed(grant.name()));
