@@ -40,11 +40,9 @@ impl RequestSubject {
         objects.extend(message.map(|id| ("message", percent_decode_str(id).decode_utf8_lossy().into_owned())));
         let mut segments = path.split('/').skip_while(|segment| *segment != "realms").peekable();
         while let Some(segment) = segments.next() {
-            // A federation's keys are not the realm's signing keys, and are addressed by their entity.
-            if segment == "federation" && segments.next_if_eq(&"keys").is_some() {
-                objects.extend(
-                    segments.next().map(|name| ("entity", percent_decode_str(name).decode_utf8_lossy().into_owned())),
-                );
+            // The keys of a federation entity are not the realm's signing keys.
+            if segment == "federation" {
+                break;
             }
             let Some((_, noun)) = COLLECTIONS.iter().find(|(name, _)| *name == segment) else { continue };
             // Events are numbered. Any other segment in this position is an operation on the whole collection.

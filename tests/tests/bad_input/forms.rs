@@ -18,7 +18,7 @@ const GRANT: &str = "grant_type=client_credentials";
 pub(crate) async fn malformed_duplicate_and_oversized_parameters_are_invalid_requests(
     fixture: &mut Fixture,
 ) -> Result<()> {
-    let many_parameters = (0..70).map(|number| format!("&p{number}=x")).collect::<Vec<_>>().concat();
+    let many_parameters = (0..100).map(|number| format!("&p{number}=x")).collect::<Vec<_>>().concat();
     let table: Vec<(&str, &str, Vec<u8>, u16, &str)> = vec![
         ("no grant", "/token", Vec::new(), 400, "invalid_request"),
         ("empty grant", "/token", b"grant_type=".to_vec(), 400, "invalid_request"),

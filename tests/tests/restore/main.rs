@@ -13,4 +13,5 @@ mod object_store;
 mod operator;
 mod point_in_time;
 mod repeated;
+mod saml_keys;
 mod targets;

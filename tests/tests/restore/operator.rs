@@ -103,3 +103,10 @@ pub(crate) async fn wait_until_saved(node: &Node, target: &[&str]) -> Result<u64
     };
     Ok(eventually("the log is saved", backup_timeout(), poll).await?.0)
 }
+
+/// Returns the log index of the newest backup in a target.
+pub(crate) async fn fetch_last_backup_index(node: &Node, target: &str) -> Result<u64> {
+    let listing = fetch_listing(node, &[target]).await.context("the backups cannot be listed")?;
+    let backups = listing.pointer("/cluster/backups").and_then(Value::as_array).into_iter().flatten();
+    backups.filter_map(|entry| entry.get("index")?.as_u64()).max().context("there is no backup")
+}

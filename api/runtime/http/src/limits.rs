@@ -126,7 +126,7 @@ pub const REFERENCE_TABLE: &[(&str, &str, &str)] = &[
         "1 MiB (8 MiB for the simulation of `config plan`)",
         "enough for a client with all its scopes and keys",
     ),
-    ("Parameters per form", "64", "at least three times what any grant uses"),
+    ("Parameters per form", "96", "enough for the settings of a SAML federation"),
     ("Length of a form parameter's name", "128 bytes", "at least three times the longest name"),
     ("Length of a URI", "8 KiB", "no valid request is longer"),
     ("Total size of a request's headers", "16 KiB", "twice what the largest token needs"),

@@ -10,7 +10,7 @@ use crate::urls;
 
 /// The default number of rows per page.
 const DEFAULT_PAGE_SIZE: usize = 50;
-/// The number of rows on a page where each row has a checkbox. A form has room for only a few more parameters
+/// The number of rows on a page where each row has a checkbox. A form has a limited number of parameters
 /// ([`woad_http::limits::MAX_PARAMETERS`]).
 pub const MAX_SELECTABLE_ROWS: usize = 50;
 /// The page sizes that users can choose. Larger ones would produce pages of over 100 KiB.
