@@ -1,6 +1,6 @@
 //! Tests SAML applications over their lifetime: without metadata, with refreshed metadata, and with mistaken settings.
 
-use anyhow::{Result, ensure};
+use anyhow::{Context as _, Result, ensure};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use serde_json::{Value, json};
@@ -155,9 +155,15 @@ async fn metadata_is_refreshed_and_failures_keep_the_last_version() -> Result<()
     server.remove("/moved");
     let dir = tempfile::tempdir()?;
     let file = dir.path().join("realm.yaml");
-    std::fs::write(&file, fixture.woadctl("config export main")?.replace("client_name: moved", "client_name: Moved"))?;
-    fixture.woadctl(&format!("config apply --file {}", file.display()))?;
-    let output = fixture.woadctl("client show main moved")?;
-    ensure!(output.contains("Moved") && output.contains("https://new.example/in/soap"), "{output}");
+    let exported = fixture.woadctl("config export main")?;
+    let name_line = exported.lines().find(|line| line.ends_with("client_name: moved")).context("no client")?;
+    let indent = name_line.trim_end_matches("client_name: moved");
+    for (field, has_soap) in [("backchannel_logout_uri: ''", false), ("saml_entity_id: urn:moved", true)] {
+        std::fs::write(&file, exported.replace(name_line, &format!("{name_line}\n{indent}{field}")))?;
+        fixture.woadctl(&format!("config apply --file {}", file.display()))?;
+        let output = fixture.woadctl("client show main moved")?;
+        ensure!(output.contains("https://new.example/in/soap") == has_soap, "{output}");
+        ensure!(fixture.woadctl("config export main")?.contains("backchannel_logout_uri") != has_soap);
+    }
     fixture.cluster.finish().await
 }

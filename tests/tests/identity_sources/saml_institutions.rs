@@ -8,7 +8,7 @@ use woad_tests::{TestUser, eventually, skip_test};
 use crate::fixture::{TIMEOUT, page_contains};
 use crate::mock_saml_idp::{
     EPPN, SUBJECT_ID, assert_rejected, build_signed_form, is_signed_in, log_in_at_idp, post_cross_site, sign_in,
-    start_login,
+    start_login, start_with_idp,
 };
 use crate::saml_federation_fixture::{DAY, FederationFixture, start};
 
@@ -80,6 +80,18 @@ async fn block_applies_to_every_source_and_to_an_idp_that_has_left_the_feed() ->
     fixture.woadctl(&format!("source idp block main fed {} --yes", entity_id(4)))?;
     ensure!(!fixture.is_active_anywhere(&tokens).await?);
     federation.fixture.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn block_of_a_single_idp_is_not_shown_as_an_outage() -> Result<()> {
+    if !saml::is_installed() {
+        return skip_test("this needs xmlsec1");
+    }
+    let (fixture, _) = start_with_idp(1, &Value::Null).await?;
+    fixture.woadctl(&format!("source idp block main uni {} --yes", entity_id(0)))?;
+    let page = fixture.browser().open("/login/with/uni").await?;
+    ensure!(page_contains(&page, "cannot sign in here with that institution"), "{page:?}");
+    fixture.cluster.finish().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

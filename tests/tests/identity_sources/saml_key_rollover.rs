@@ -108,7 +108,8 @@ async fn steps_out_of_order_are_rejected_and_each_can_be_undone() -> Result<()> 
     for step in ["add", "promote --yes", "retire --yes"] {
         run(step)?;
     }
-    let repeated = fixture.update_source("uni", &json!({ "saml_key": supplied.combined_pem() })).await;
+    let repeated =
+        fixture.update_source("uni", &json!({ "saml_key": format!("\r\n{}", supplied.combined_pem()) })).await;
     ensure!(repeated.is_err_and(|error| error.to_string().contains("a rollover has replaced")));
     fixture.cluster.finish().await
 }

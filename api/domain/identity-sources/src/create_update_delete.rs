@@ -9,6 +9,7 @@ use woad_identity::protocols::federation_key::{FederationEntity, KeyRing, SamlSp
 use woad_identity::references::ReferenceTarget;
 use woad_identity::users::identity_source::{IdentitySource, IdentitySources, ScimKeys, ScimKeysOfSource, SyncStates};
 use woad_identity::{Caller, ClassifiedError, ErrorClass, RealmId, SourceId, TxResult, unchecked};
+use woad_saml::certificate;
 use woad_settings::source_setting::{self, PRESETS, SETTINGS, SettingType, SourceSetting};
 use zeroize::Zeroizing;
 
@@ -53,9 +54,8 @@ impl SourceChange {
     /// # Errors
     /// When storage fails, or this node is sealed.
     pub fn repeats_replaced_key(&self, read: &impl Read, realm: &RealmId, id: &SourceId) -> Result<bool, AbortError> {
-        let setting = source_setting::SAML_KEY;
-        let Some(Some(pem)) = self.values.get(setting.name) else { return Ok(false) };
-        let is_stored = |old: SourceConfig| old.secret(setting).trim_end() == pem.trim_end();
+        let Some(Some(pem)) = self.values.get(source_setting::SAML_KEY.name) else { return Ok(false) };
+        let is_stored = |old: SourceConfig| has_saml_key(&old, pem);
         Ok(SourceConfig::load(read, realm, id)?.is_some_and(is_stored)
             && KeyRing::load(read, realm, &FederationEntity::SamlSp(id.clone()))?
                 .is_some_and(|ring| !ring.is_active(pem)))
@@ -326,7 +326,7 @@ pub fn save(
     if old.is_none() {
         // A restore may have kept the keys of an earlier source with this ID.
         delete_rollover_keys(tx, &key)?;
-    } else if changes.contains_key(source_setting::SAML_KEY.name) {
+    } else if old.as_ref().is_some_and(|old| !has_saml_key(old, new.secret(source_setting::SAML_KEY))) {
         KeyRing::reset_to_setting(tx, realm, id)?;
     }
     let event = if old.is_some() { "idm.update" } else { "idm.create" };
@@ -338,6 +338,11 @@ pub fn save(
         json!({ "kind": new.kind.name(), "values": changes }),
     )?;
     Ok(TxDecision::Commit(Ok(())))
+}
+
+/// Returns whether `pem` has the same key pairs as the source's `saml_key`, whatever its line endings and other text.
+fn has_saml_key(source: &SourceConfig, pem: &str) -> bool {
+    certificate::parse_pem(source.secret(source_setting::SAML_KEY)) == certificate::parse_pem(pem)
 }
 
 /// Deletes the keys that have replaced the source's `saml_key`.

@@ -182,8 +182,9 @@ pub fn list_idp_views(
         }
     };
     idps::for_each_including_blocked(view, &source, &mut offer)?;
-    exact_match.into_iter().chain(list_configured(&source).map(without_metadata)).for_each(offer);
     let blocked = idps::list_blocked(view, realm)?;
+    let named = list_configured(&source).chain(blocked.iter().map(String::as_str));
+    exact_match.into_iter().chain(named.map(without_metadata)).for_each(offer);
     let next = page.keys().take(limit).next_back().filter(|_| page.len() > limit).cloned();
     let rejections = identity_source::list_saml_rejections(view, realm, caller)?;
     let idps = page.into_values().take(limit).map(|idp| IdpView::new(&source, idp, &blocked, &rejections)).collect();

@@ -200,6 +200,23 @@ pub fn find_single(view: &View<'_>, source: &SourceConfig) -> Result<Option<Saml
     Ok(idps.pop())
 }
 
+/// Returns the entity ID of the chosen IdP, or else of the source's only one, if that IdP is blocked.
+///
+/// # Errors
+/// When storage fails.
+pub fn find_blocked(
+    view: &View<'_>,
+    source: &SourceConfig,
+    chosen: Option<&str>,
+) -> Result<Option<String>, AbortError> {
+    let mut entity_id = chosen.map(str::to_owned);
+    if entity_id.is_none() && !source.is_on(source_setting::FEDERATION) {
+        for_each_including_blocked(view, source, |idp| entity_id = Some(idp.entity_id))?;
+    }
+    let blocked = list_blocked(view, &source.realm)?;
+    Ok(entity_id.filter(|entity_id| blocked.contains(entity_id)))
+}
+
 /// The state on which the set of a source's IdPs depends.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct IdpSetVersion {

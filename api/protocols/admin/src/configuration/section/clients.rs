@@ -78,6 +78,10 @@ pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> Con
             LOGOUT_URI => !is_refreshed || saml.service_provider.soap_logout_url != stored.row.backchannel_logout_uri,
             _ => true,
         });
+        // An empty URI switches SOAP logout off, whereas an omitted one follows the metadata.
+        if is_refreshed && saml.service_provider.soap_logout_url != stored.row.backchannel_logout_uri {
+            fields.entry(LOGOUT_URI).or_insert_with(|| "".into());
+        }
     }
     fields.extend((!stored.row.active).then(|| (DISABLED.to_owned(), true.into())));
     let secrets_set_at_ms = stored.row.secrets.iter().map(|secret| secret.created_ms).max().unwrap_or_default();
@@ -146,13 +150,19 @@ pub(super) async fn fetch_metadata(context: &ConfigContext, desired: &DesiredIte
         return Ok(None);
     };
     let request = context.renewed_request();
-    let stored = context.services.store.view(&request, Freshness::Linearizable, |view| {
-        transaction_step::split_abort(read(view, context, &desired.name))
-    });
-    let is_unchanged = |old: StoredItem| {
-        [METADATA_URL, ENTITY_ID, LOGOUT_URI].into_iter().all(|name| old.fields.get(name) == fields.get(name))
+    let read_saml = |view: &View<'_>| {
+        let client = context.authorize_read(view)?.client(&parse_id(&desired.name)?)?;
+        ConfigResult::Ok(client.and_then(|stored| stored.row.saml))
     };
-    if stored.await?.value?.is_some_and(is_unchanged) || desired.secrets.contains_key(METADATA) {
+    let stored = context
+        .services
+        .store
+        .view(&request, Freshness::Linearizable, |view| transaction_step::split_abort(read_saml(view)));
+    let is_unchanged = stored.await?.value?.is_some_and(|saml| {
+        let expected = [(METADATA_URL, &saml.metadata_url), (ENTITY_ID, &saml.service_provider.entity_id)];
+        expected.into_iter().all(|(name, value)| fields.get(name).is_none_or(|field| field.as_str() == Some(value)))
+    });
+    if is_unchanged || desired.secrets.contains_key(METADATA) {
         return Ok(None);
     }
     let saml_metadata_url = fields.get(METADATA_URL).and_then(Value::as_str).map(str::to_owned);
@@ -220,6 +230,10 @@ pub(super) fn write(
         secrets.get(METADATA).map(|text| text.0.as_str()).or(prepared.saml_metadata.as_deref()),
     )?;
     fields.is_saml_metadata_fetched = prepared.saml_metadata.is_some();
+    if fields.saml_metadata.is_none() && desired.contains_key(METADATA_URL) && !desired.contains_key(LOGOUT_URI) {
+        let saml = context.authorize_read(tx)?.client(&id)?.and_then(|stored| stored.row.saml);
+        fields.backchannel_logout_uri = saml.map(|saml| saml.service_provider.soap_logout_url);
+    }
     // Files from release 0.3 lack this field, and applying them must not remove roles from a client's tokens.
     if !desired.contains_key("role_audiences")
         && context.authorize_read(tx)?.client(&id)?.is_some_and(|client| client.row.has_legacy_role_access())

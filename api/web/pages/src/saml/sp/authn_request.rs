@@ -26,7 +26,7 @@ fn redirect_without_idp(
     page_request: &PageRequest,
     source: &SourceConfig,
     continuation: &str,
-    is_blocked: bool,
+    blocked: Option<&str>,
     query_error: Option<ConnectorError>,
 ) -> Response {
     let query = &page_request.call.query;
@@ -36,8 +36,8 @@ fn redirect_without_idp(
     let fail = |entity_id, failure, reason: &dyn std::fmt::Display| {
         reject(page_request, source, entity_id, continuation, failure, reason)
     };
-    match (query.get(IDP), query_error, external) {
-        (Some(entity_id), ..) if is_blocked => {
+    match (blocked.or(query.get(IDP)), query_error, external) {
+        (Some(entity_id), ..) if blocked.is_some() => {
             fail(entity_id, ProviderFailureReason::IdpNotAllowed, &"the identity provider is blocked")
         }
         _ if !source.is_on(source_setting::FEDERATION) => {
@@ -78,18 +78,18 @@ pub(crate) async fn send_request(
         };
         let current = SourceConnector::get(&page_request.services, view, &source.realm, &source.id)?;
         let keys = current.map(|current| current.load_sp_keys(view)).transpose()?.flatten();
-        let is_blocked = idp.is_none() && idps::is_blocked(view, &source.realm, chosen.unwrap_or_default())?;
-        Ok((idp.zip(keys), is_blocked, view.now().seconds()))
+        let blocked = if idp.is_none() { idps::find_blocked(view, source, chosen)? } else { None };
+        Ok((idp.zip(keys), blocked, view.now().seconds()))
     };
     // This node may not have applied the result of its own query yet.
     let freshness = if on_demand::is_enabled(source) { Freshness::Linearizable } else { Freshness::Local };
-    let (found, is_blocked, now) = page_request.view(freshness, load).await?;
+    let (found, blocked, now) = page_request.view(freshness, load).await?;
     let Some((idp, keys)) = found else {
         return Err(PageError::from_response(redirect_without_idp(
             page_request,
             source,
             continuation,
-            is_blocked,
+            blocked.as_deref(),
             query_error,
         )));
     };
