@@ -163,7 +163,7 @@ async fn raw_parameters_are_passed_as_sent() {
     for (method, uri, body, status) in [
         ("GET", "/every?a=%zz", "", 400),
         ("POST", "/every", "a=%FF", 400),
-        ("POST", "/every", &"a=1&".repeat(65), 400),
+        ("POST", "/every", &"a=1&".repeat(crate::limits::MAX_PARAMETERS + 1), 400),
     ] {
         assert_eq!(call(&router, method, uri, &form, body).await.status, status, "{method} {uri}");
     }
