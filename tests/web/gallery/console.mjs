@@ -19,7 +19,6 @@ const WITH_PARAMETERS = [
   '/applications/*/change?part=tokens',
   '/federation?',
   '/groups?below',
-  '/identity-managers/*/idps?',
   '/identity-managers/new?preset=keycloak',
   '/identity-managers/new?preset=openldap',
   '/identity-managers/new?preset=scim',
