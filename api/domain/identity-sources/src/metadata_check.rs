@@ -45,7 +45,7 @@ pub struct EntityCheck {
     pub entity_id: String,
     /// The URL of the metadata.
     pub metadata_url: String,
-    /// What the metadata lacks.
+    /// The elements that are missing from the metadata.
     pub gaps: Vec<MetadataGap>,
 }
 

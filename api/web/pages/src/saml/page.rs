@@ -23,7 +23,7 @@ pub(crate) fn generate_message_id(page_request: &PageRequest) -> Result<String, 
     Ok(format!("_{}", OpaqueToken::from_random(&page_request.random()?).reveal()))
 }
 
-/// What the error page says about a rejected message.
+/// The content of the error page for a rejected message.
 pub(crate) struct RejectionDetails {
     /// The reason in English, since the sender's administrators have to act on it.
     pub(crate) reason: String,

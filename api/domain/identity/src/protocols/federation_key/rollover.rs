@@ -61,7 +61,7 @@ impl ClassifiedError for KeyRolloverError {
 
 type RolloverResult = TxResult<Vec<FederationKeyView>, KeyRolloverError>;
 
-/// Checks that the caller may add a key. Whoever knows the identity provider's private key can sign in to every SAML
+/// Checks that the caller may add a key. A holder of the identity provider's private key can sign in to every SAML
 /// application without leaving a trace, so only an operator may supply it.
 ///
 /// # Errors
