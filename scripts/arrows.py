@@ -51,6 +51,8 @@ BACKUP = "woad-backup"
 ATTRIBUTE_CERTIFICATES = "woad-attribute-certificates"
 # The DER reader of both certificate crates.
 DER = "woad-der"
+# RSA-OAEP with any pair of hash functions.
+RSA_OAEP = "woad-rsa-oaep"
 # SAML's messages and metadata.
 SAML = "woad-saml"
 # The library with which services check tokens.
@@ -95,7 +97,8 @@ def allowed(name, folder, members):
         WIRE: set(),
         FIELDS: set(),
         ATTRIBUTE_CERTIFICATES: {DER},
-        SAML: set(),
+        RSA_OAEP: set(),
+        SAML: {RSA_OAEP},
         VERIFY: set(),
         IDENTITY: {CORE, ATTRIBUTE_CERTIFICATES, FIELDS, SAML},
         ENROLMENT: {IDENTITY, CORE},

@@ -4,6 +4,7 @@ use aws_lc_rs::cipher::{DecryptingKey, DecryptionContext, UnboundCipherKey};
 use aws_lc_rs::{aead, cipher, rand, rsa};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
+use woad_rsa_oaep::{HashFunction, OaepParameters};
 use x509_parser::parse_x509_certificate;
 use zeroize::Zeroizing;
 
@@ -31,19 +32,34 @@ fn algorithm_suffix<'a>(method: Option<&'a Element>, default: &'a str) -> &'a st
     method.map_or(default, |method| method.attribute_or_empty("Algorithm").rsplit('#').next().unwrap_or_default())
 }
 
-/// Returns the key transport algorithm. RSA with PKCS 1.5 padding is not supported, because its errors leak the key.
-fn key_transport_algorithm(wrapped: &Element) -> Result<&'static rsa::OaepAlgorithm, SamlError> {
+fn parse_hash_function(name: &str) -> Option<HashFunction> {
+    match name {
+        "sha1" => Some(HashFunction::Sha1),
+        "sha224" => Some(HashFunction::Sha224),
+        "sha256" => Some(HashFunction::Sha256),
+        "sha384" => Some(HashFunction::Sha384),
+        "sha512" => Some(HashFunction::Sha512),
+        _ => None,
+    }
+}
+
+/// Parses the key transport algorithm (XML Encryption 1.1 §5.5.2). RSA with PKCS 1.5 padding is not supported, because
+/// its errors leak the key.
+fn parse_key_transport(wrapped: &Element) -> Result<OaepParameters, SamlError> {
     let method = wrapped.required_child(ENCRYPTION, "EncryptionMethod")?;
+    let name = method.attribute_or_empty("Algorithm");
+    if ![OAEP, OAEP_MGF1P].contains(&name) {
+        return Err(SamlError::unsupported(&format!("the key transport {name}")));
+    }
     let digest = algorithm_suffix(method.optional_child(SIGNATURE, "DigestMethod")?, "sha1");
     let mask = algorithm_suffix(method.optional_child(ENCRYPTION_11, "MGF")?, "mgf1sha1");
-    match (method.attribute_or_empty("Algorithm"), digest, mask) {
-        (OAEP | OAEP_MGF1P, "sha1", "mgf1sha1") => Ok(&rsa::OAEP_SHA1_MGF1SHA1),
-        (OAEP, "sha256", "mgf1sha256") => Ok(&rsa::OAEP_SHA256_MGF1SHA256),
-        (OAEP | OAEP_MGF1P, ..) => Err(SamlError::unsupported(&format!(
-            "RSA-OAEP with {digest} and {mask}, instead of SHA-1 for both or SHA-256 for both,"
-        ))),
-        (name, ..) => Err(SamlError::unsupported(&format!("the key transport {name}"))),
-    }
+    // The older identifier fixes the mask at SHA-1, whatever the digest is.
+    let mask_hash = mask
+        .strip_prefix("mgf1")
+        .and_then(parse_hash_function)
+        .filter(|hash| name == OAEP || *hash == HashFunction::Sha1);
+    let parameters = parse_hash_function(digest).zip(mask_hash).map(|(digest, mask)| OaepParameters { digest, mask });
+    parameters.ok_or_else(|| SamlError::unsupported(&format!("the key transport {name} with {digest} and {mask}")))
 }
 
 fn read_ciphertext(element: &Element) -> Result<Vec<u8>, SamlError> {
@@ -76,7 +92,7 @@ pub(crate) enum CbcPolicy {
 pub(crate) struct EncryptedElement<'a> {
     container: &'a Element,
     cipher: &'a str,
-    wrapped_keys: Vec<(&'static rsa::OaepAlgorithm, Vec<u8>)>,
+    wrapped_keys: Vec<(OaepParameters, Vec<u8>)>,
     ciphertext: Vec<u8>,
 }
 
@@ -95,7 +111,7 @@ impl<'a> EncryptedElement<'a> {
         let locations = data.optional_child(SIGNATURE, "KeyInfo")?.into_iter().chain([container]);
         let wrapped_keys = locations
             .flat_map(|location| location.children_named(ENCRYPTION, "EncryptedKey"))
-            .map(|key| Ok((key_transport_algorithm(key)?, read_ciphertext(key)?)))
+            .map(|key| Ok((parse_key_transport(key)?, read_ciphertext(key)?)))
             .collect::<Result<Vec<_>, SamlError>>()?;
         if wrapped_keys.len() > MAX_WRAPPED_KEYS {
             return Err(SamlError::TooLarge("2 encrypted keys"));
@@ -121,7 +137,7 @@ impl<'a> EncryptedElement<'a> {
     }
 
     fn decrypt_unchecked(mut self, keys: &SamlKeyPairs) -> Result<Element, SamlError> {
-        let key = self.wrapped_keys.iter().find_map(|(algorithm, wrapped)| keys.unwrap_key(algorithm, wrapped));
+        let key = self.wrapped_keys.iter().find_map(|(parameters, wrapped)| keys.unwrap_key(*parameters, wrapped));
         let key = key.ok_or(SamlError::DecryptionFailed)?;
         let plaintext = match self.cipher {
             AES128_GCM => decrypt_gcm(&aead::AES_128_GCM, &key, &mut self.ciphertext),

@@ -2,11 +2,12 @@
 
 use aws_lc_rs::encoding::{AsDer as _, Pkcs8V1Der};
 use aws_lc_rs::rand::SystemRandom;
-use aws_lc_rs::rsa::{OaepAlgorithm, OaepPrivateDecryptingKey, PrivateDecryptingKey};
+use aws_lc_rs::rsa::PrivateDecryptingKey;
 use aws_lc_rs::signature::{KeyPair as _, RSA_PKCS1_SHA256, RsaKeyPair};
 use rcgen::{CertificateParams, DistinguishedName, DnType, PKCS_RSA_SHA256, RsaKeySize};
 use rustls_pki_types::PrivateKeyDer;
 use rustls_pki_types::pem::PemObject as _;
+use woad_rsa_oaep::OaepParameters;
 use zeroize::Zeroizing;
 
 use crate::{certificate, instant};
@@ -36,7 +37,7 @@ pub enum KeyPairError {
 
 struct SamlKeyPair {
     signing_key: RsaKeyPair,
-    decryption_key: PrivateDecryptingKey,
+    pkcs8: Zeroizing<Vec<u8>>,
     certificate: Vec<u8>,
 }
 
@@ -55,11 +56,12 @@ impl SamlKeyPair {
         };
         let signing = signing.map_err(|_| KeyPairError::UnsupportedKey)?;
         let pkcs8: Pkcs8V1Der<'_> = signing.as_der().map_err(|_| KeyPairError::UnsupportedKey)?;
-        let decrypting = PrivateDecryptingKey::from_pkcs8(pkcs8.as_ref()).map_err(|_| KeyPairError::UnsupportedKey)?;
+        // Rejects keys of a size that is not supported for decryption.
+        PrivateDecryptingKey::from_pkcs8(pkcs8.as_ref()).map_err(|_| KeyPairError::UnsupportedKey)?;
         let matches_key =
             |der: &&Vec<u8>| certificate::public_key(der).as_deref() == Some(signing.public_key().as_ref());
         let certificate = certificates.iter().find(matches_key).ok_or(KeyPairError::NoCertificate)?.clone();
-        Ok(Self { signing_key: signing, decryption_key: decrypting, certificate })
+        Ok(Self { signing_key: signing, pkcs8: Zeroizing::new(pkcs8.as_ref().to_vec()), certificate })
     }
 }
 
@@ -134,11 +136,7 @@ impl SamlKeyPairs {
     }
 
     /// Decrypts a key that was wrapped for one of these key pairs.
-    pub(crate) fn unwrap_key(&self, algorithm: &'static OaepAlgorithm, wrapped: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
-        self.pairs.iter().find_map(|pair| {
-            let key = OaepPrivateDecryptingKey::new(pair.decryption_key.clone()).ok()?;
-            let mut buffer = Zeroizing::new(vec![0; key.min_output_size()]);
-            Some(Zeroizing::new(key.decrypt(algorithm, wrapped, &mut buffer, None).ok()?.to_vec()))
-        })
+    pub(crate) fn unwrap_key(&self, parameters: OaepParameters, wrapped: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
+        self.pairs.iter().find_map(|pair| woad_rsa_oaep::decrypt(&pair.pkcs8, parameters, wrapped))
     }
 }

@@ -1,13 +1,16 @@
 //! Tests the validation of SAML responses: signer, audience, validity period and encryption.
 
+use std::fs;
 use std::io::Write as _;
 
-use anyhow::{Result, ensure};
+use anyhow::{Context as _, Result, ensure};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use flate2::write::DeflateEncoder;
+use tempfile::TempDir;
 use woad_saml::{ReceivedMessage, SamlError, SamlKeyPairs};
 use woad_tests::saml::{self, SamlKey, SamlResponseBuilder, encrypt_element};
+use woad_tests::tools;
 
 use crate::{ACS_URL, Fixture, SP_ENTITY_ID, build_idp, replace_once, response_about, with_fixture};
 
@@ -220,6 +223,61 @@ fn aes_gcm_is_accepted_and_aes_cbc_only_in_a_signed_response() -> Result<()> {
         fixture.decryption_keys =
             SamlKeyPairs::parse(&format!("{next}Bag Attributes\n{}", fixture.sp_key.combined_pem()))?;
         fixture.assert_accepted(&response).map(drop)
+    })
+}
+
+/// Replaces the wrapped key of a response by the same key, wrapped by `openssl` with these hash functions.
+fn rewrap_key(response: &str, recipient: &SamlKey, digest: &str, mask: &str) -> Result<String> {
+    let wrapped = response.split("CipherValue>").nth(1).and_then(|text| text.split('<').next()).context("no key")?;
+    let temporary = TempDir::new()?;
+    fs::write(temporary.path().join("key"), &recipient.key)?;
+    fs::write(temporary.path().join("old"), BASE64_STANDARD.decode(wrapped.replace('\n', ""))?)?;
+    let dir = temporary.path().display();
+    let openssl = |mode: &str, files: &str, hashes: &str| {
+        tools::run_line(&format!(
+            "openssl pkeyutl {mode} -inkey {dir}/key {files} -pkeyopt rsa_padding_mode:oaep{hashes}"
+        ))
+    };
+    openssl("-decrypt", &format!("-in {dir}/old -out {dir}/plain"), "")?;
+    let hashes = format!(" -pkeyopt rsa_oaep_md:{digest} -pkeyopt rsa_mgf1_md:{mask}");
+    openssl("-encrypt", &format!("-in {dir}/plain -out {dir}/new"), &hashes)?;
+    replace_once(response, wrapped, &BASE64_STANDARD.encode(fs::read(temporary.path().join("new"))?))
+}
+
+#[test]
+fn rsa_oaep_may_use_different_hash_functions_for_digest_and_mask() -> Result<()> {
+    const OLD: &str = "2001/04/xmlenc#rsa-oaep-mgf1p";
+    const NEW: &str = "2009/xmlenc11#rsa-oaep";
+    with_fixture(|fixture| {
+        let signed = fixture.idp_key.sign(&response_about("mira").render_signable_assertion())?;
+        let response = encrypt_in_unsigned_response(fixture, &signed, "aes128-gcm", OAEP)?;
+        let declare = |response: &str, algorithm: &str, digest: &str, mask: Option<&str>| {
+            let mask = mask.map_or_else(String::new, |mask| {
+                format!(r#"<MGF xmlns="http://www.w3.org/2009/xmlenc11#" Algorithm="http://www.w3.org/2009/xmlenc11#mgf1{mask}"/>"#)
+            });
+            let digest = format!(
+                r#"<DigestMethod xmlns="http://www.w3.org/2000/09/xmldsig#" Algorithm="http://www.w3.org/2001/04/xmlenc#{digest}"/>"#
+            );
+            replace_once(
+                response,
+                &format!(r#"{OLD}"/>"#),
+                &format!(r#"{algorithm}">{digest}{mask}</EncryptionMethod>"#),
+            )
+        };
+        for (algorithm, digest, mask) in [
+            (OLD, "sha256", None),
+            (NEW, "sha256", None),
+            (NEW, "sha256", Some("sha1")),
+            (NEW, "sha256", Some("sha256")),
+            (NEW, "sha512", Some("sha224")),
+            (NEW, "sha384", Some("sha512")),
+        ] {
+            let rewrapped = rewrap_key(&response, &fixture.sp_key, digest, mask.unwrap_or("sha1"))?;
+            ensure!(fixture.assert_accepted(&declare(&rewrapped, algorithm, digest, mask)?)? == "mira");
+        }
+        fixture.assert_rejected(declare(&response, NEW, "sha256", None)?, "one of our keys")?;
+        fixture.assert_rejected(declare(&response, OLD, "sha256", Some("sha256"))?, "with sha256 and mgf1sha256")?;
+        fixture.assert_rejected(declare(&response, NEW, "ripemd160", None)?, "with ripemd160")
     })
 }
 
