@@ -1,11 +1,11 @@
 //! Tests that a user keeps their account when their IdP changes the spelling of an identifier.
 
 use anyhow::{Result, ensure};
-use serde_json::Value;
+use serde_json::{Value, json};
 use woad_tests::saml::{self, entity_id};
 use woad_tests::{TestUser, skip_test};
 
-use crate::fixture::page_contains;
+use crate::fixture::{Fixture, page_contains};
 use crate::mock_saml_idp::{
     EPPN, SUBJECT_ID, build_signed_form, log_in_at_idp, post_cross_site, sign_in, start_login, sub_claim,
 };
@@ -60,14 +60,12 @@ async fn accounts_that_differ_only_in_case_both_keep_working_and_are_reported() 
     let FederationFixture { fixture, key, .. } = start(Value::Null).await?;
     let mut users = Vec::new();
     for (name, spelling) in [("upper", "Jo@u3.example"), ("lower", "jo@u3.example")] {
-        users.push((TestUser::create(fixture.admin(), &fixture.realm, name).await?, spelling));
-        fixture.woadctl(&format!(
-            "user linked-account add main {name} --kind saml --issuer {} --subject {EPPN}:{spelling}",
-            entity_id(3)
-        ))?;
+        let account = json!({ "kind": "saml", "issuer": entity_id(3), "subject": format!("{EPPN}:{spelling}") });
+        let user = json!({ "user_name": name, "active": true, "provenance": "import", "linked": [account] });
+        users.push((fixture.call("POST", "/users", &user).await?.expect_status(201)?.json()?, spelling));
     }
     for (user, spelling) in &users {
-        ensure!(sub_claim(&sign_in(&fixture, 3, &key, &[(EPPN, spelling)]).await?)? == user.id.as_str());
+        ensure!(user["id"] == sub_claim(&sign_in(&fixture, 3, &key, &[(EPPN, spelling)]).await?)?);
     }
     let (_, page) = log_in_at_idp(&fixture, 3, &key, &[(EPPN, "JO@u3.example")]).await?;
     ensure!(page_contains(&page, "more than one account"), "{page:?}");
@@ -78,11 +76,28 @@ async fn accounts_that_differ_only_in_case_both_keep_working_and_are_reported() 
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn administrator_cannot_link_another_spelling_of_another_users_identifier() -> Result<()> {
+    let fixture = Fixture::new(1).await?;
+    for name in ["first", "second"] {
+        TestUser::create(fixture.admin(), &fixture.realm, name).await?;
+    }
+    let link = |name: &str, spelling: &str| {
+        format!("user linked-account add main {name} --kind saml --issuer {} --subject {EPPN}:{spelling}", entity_id(3))
+    };
+    fixture.woadctl(&link("first", "Jo@u3.example"))?;
+    for spelling in ["Jo@u3.example", "jo@u3.example", "JO@u3.example"] {
+        fixture.assert_woadctl_fails(&link("second", spelling), "first")?;
+    }
+    fixture.woadctl(&link("first", "jo@u3.example"))?;
+    fixture.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn erased_user_is_recognised_in_another_case() -> Result<()> {
     if !saml::is_installed() {
         return skip_test("this needs xmlsec1");
     }
-    let FederationFixture { fixture, key, .. } = start(serde_json::json!({ "user_name_from": "uid" })).await?;
+    let FederationFixture { fixture, key, .. } = start(json!({ "user_name_from": "uid" })).await?;
     sign_in(&fixture, 3, &key, &[(SUBJECT_ID, "Ab12@u3.example"), ("uid", "mira")]).await?;
     fixture.woadctl("user erase main mira --yes")?;
     ensure!(sign_in(&fixture, 3, &key, &[(SUBJECT_ID, "AB12@u3.example"), ("uid", "again")]).await.is_err());

@@ -118,6 +118,15 @@ impl<R: Read> ReadAccess<'_, R> {
         Ok(self.filter_users(user::find_by_identity(self.read, self.realm, identity)?).next())
     }
 
+    /// Returns the users who have this account at another provider, in any equivalent spelling.
+    pub fn users_by_equivalent_identity(
+        self,
+        identity: &user::LinkedIdentity,
+    ) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+        let holders = crate::unchecked::user::find_by_equivalent_identity(self.read.unguarded(), self.realm, identity)?;
+        Ok(self.filter_users(holders.into_iter().map(|(user, _)| user)).collect())
+    }
+
     /// Returns the administrators who may sign in.
     pub fn administrators(self) -> Result<Vec<StoredRecord<Users>>, AbortError> {
         user::active_administrators(self.read, self.realm)

@@ -4,15 +4,17 @@ use raft_store_core::{AbortError, Tx};
 use woad_http::Problem;
 use woad_identity::access::ReadAccess;
 use woad_identity::transaction_step::{HandlerError, OperationError};
-use woad_identity::users::user::{IdentityKey, UserPatch};
+use woad_identity::users::user::{IdentityKey, LinkedIdentity, UserPatch};
 use woad_identity::{DomainError, ErrorClass, RecordKey as _, UserId};
 
 /// A value that a request assigns to a user and that only one user may have.
 pub(super) enum UniqueValue<'a> {
     /// The user name and email addresses in this patch.
     Fields(&'a UserPatch),
-    /// A certificate, an SSH key or a linked account.
+    /// A certificate or an SSH key.
     Identity(IdentityKey),
+    /// An account at another provider, in any equivalent spelling.
+    LinkedAccount(&'a LinkedIdentity),
 }
 
 impl UniqueValue<'_> {
@@ -21,6 +23,7 @@ impl UniqueValue<'_> {
         let mut holders = Vec::new();
         match self {
             Self::Identity(identity) => holders.extend(access.user_by_identity(identity.clone())?),
+            Self::LinkedAccount(account) => holders.extend(access.users_by_equivalent_identity(account)?),
             Self::Fields(fields) => {
                 let addresses = fields.emails.iter().flatten().map(|email| &email.value);
                 for text in fields.user_name.iter().chain(addresses) {

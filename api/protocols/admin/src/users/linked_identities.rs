@@ -8,8 +8,8 @@ use woad_admin_api::user::{Certificate, LinkedAccount, ProviderProtocol, SshKey,
 use woad_http::Problem;
 use woad_identity::transaction_step::{HandlerError, OperationError, TransactionStep};
 use woad_identity::users::user::{
-    self, CertificateError, CertificateIdentity, IdentityKey, LinkIdentityError, LinkedIdentity, NewCertificate,
-    NewSshKey, Provenance, SshPublicKey,
+    self, CertificateError, CertificateIdentity, LinkIdentityError, LinkedIdentity, NewCertificate, NewSshKey,
+    Provenance, SshPublicKey,
 };
 use woad_identity::{DomainError, RealmId, UserId};
 
@@ -102,29 +102,29 @@ impl IdentityLinker<'_, '_, '_> {
     pub(super) fn add_certificate(&mut self, new: &NewCertificate) -> Result<(), HandlerError<Problem>> {
         let added =
             user::add_certificate(self.tx, self.realm, self.id, new, self.provenance, &self.call.caller).into_result();
-        self.map_conflict(added, new.identity.normalised().identity_key())
+        self.map_conflict(added, &UniqueValue::Identity(new.identity.normalised().identity_key()))
     }
 
     pub(super) fn add_ssh_key(&mut self, new: &NewSshKey) -> Result<(), HandlerError<Problem>> {
         let added =
             user::add_ssh_key(self.tx, self.realm, self.id, new, self.provenance, &self.call.caller).into_result();
         let key = user::SshKey { fingerprint: new.key.fingerprint().to_owned(), ..user::SshKey::default() };
-        self.map_conflict(added, key.identity_key())
+        self.map_conflict(added, &UniqueValue::Identity(key.identity_key()))
     }
 
     fn link_account(&mut self, new: &LinkedIdentity) -> Result<(), HandlerError<Problem>> {
         let added =
             user::link_identity(self.tx, self.realm, self.id, new, self.provenance, &self.call.caller).into_result();
-        self.map_conflict(added, new.identity_key())
+        self.map_conflict(added, &UniqueValue::LinkedAccount(new))
     }
 
     fn map_conflict<T>(
         &self,
         added: Result<T, OperationError>,
-        identity: IdentityKey,
+        value: &UniqueValue<'_>,
     ) -> Result<(), HandlerError<Problem>> {
         let access = self.call.authorize_read(&*self.tx, self.realm)?;
-        added.map(drop).map_err(|error| UniqueValue::Identity(identity).build_handler_error(error, access, self.id))
+        added.map(drop).map_err(|error| value.build_handler_error(error, access, self.id))
     }
 }
 

@@ -6,6 +6,7 @@ use serde_json::json;
 
 use super::certificate_identity::CertificateError;
 use super::create::ERASED_MESSAGE;
+use super::equivalent_identity::find_by_equivalent_identity;
 use super::lookup;
 use super::parts::{LinkedIdentity, Provenance};
 use super::record::{User, UserByLinkedIdentity, Users};
@@ -57,7 +58,7 @@ pub enum LinkIdentityError {
     /// The user does not exist.
     #[error("no such user")]
     NotFound,
-    /// Another user has this identity. The error does not reveal which user.
+    /// Another user has this identity, or an equivalent one. The error does not reveal which user.
     #[error("another account has this identity")]
     Taken(IdentityKind),
     /// The identity belonged to an erased user.
@@ -141,6 +142,15 @@ pub fn link_identity(
     }
     let mut row = stored.row.clone();
     if !row.linked.iter().any(|linked| linked.identity_key() == new.identity_key()) {
+        // The new spelling would divert sign-ins from the other account. An import keeps such pairs, and a sign-in has
+        // already resolved them. The read is unguarded: concurrent links at worst create a pair for the report.
+        if matches!(provenance, Provenance::Administrator | Provenance::Provisioning)
+            && find_by_equivalent_identity(tx.unguarded(), realm, new)?
+                .iter()
+                .any(|(user, stored)| user.key.1 != id && stored.identity_key() != new.identity_key())
+        {
+            return fail(LinkIdentityError::Taken(kind));
+        }
         let created_ms = tx.now().0;
         row.linked.push(LinkedIdentity { created_ms, provenance: provenance.to_stored(), ..new.clone() });
     }
