@@ -105,6 +105,9 @@ async fn rules_apply_to_one_idp_only() -> Result<()> {
     fixture.assert_woadctl_fails(&format!("{update} --rule saml_key=x"), "expected SETTING=VALUE")?;
     fixture.assert_woadctl_fails(&format!("{update} --rule jit=always"), "must be one of create")?;
     fixture.assert_woadctl_fails(&format!("{update} --rule groups-include=("), "groups_include")?;
+    fixture.assert_woadctl_fails(&format!("{update} --rule mfa=false"), "is not a switch")?;
+    fixture.assert_woadctl_fails(&format!("{update} --rule id-from=eduPersonPrinciple"), "unknown attribute")?;
+    fixture.woadctl(&format!("{update} --rule mfa= --rule id-from=eduPersonPrincipalName"))?;
     fixture.woadctl(&format!(
         "{update} --rule jit=create --rule groups-from=isMemberOf --rule email-domains=mail.example"
     ))?;

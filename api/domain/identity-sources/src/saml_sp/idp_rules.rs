@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use woad_saml::attribute;
 use woad_settings::source_setting::{self, SourceSetting};
 
 use crate::mapping::UserMapping;
@@ -29,6 +30,9 @@ pub const RULE_SETTINGS: [&SourceSetting; 14] = [
     source_setting::REQUEST_BINDING,
 ];
 
+/// The values with which an administrator would try to turn a list setting on or off.
+const SWITCH_WORDS: [&str; 7] = ["true", "false", "yes", "no", "on", "off", "none"];
+
 /// Splits a line into the entity ID and the assignment.
 pub(super) fn split_line(line: &str) -> (&str, &str) {
     line.split_once(char::is_whitespace).map_or((line, ""), |(entity_id, rest)| (entity_id, rest.trim()))
@@ -54,6 +58,42 @@ pub(super) fn list_for_idp(source: &SourceConfig, entity_id: &str) -> BTreeMap<&
     assignments.map(|(setting, value)| (setting.name, value)).collect()
 }
 
+/// Returns whether `id_from` can name this identifier without the source's own `id_from` having it too.
+fn is_known_identifier(name: &str) -> bool {
+    name.contains(':')
+        || ["nameID", "persistentNameID"].iter().any(|word| word.eq_ignore_ascii_case(name))
+        || attribute::resolve_indigo_alias(name).is_some()
+        || attribute::find_known(name).is_some()
+}
+
+/// Rejects values that have the setting's type, but that no assertion would match.
+fn validate_value(source: &SourceConfig, setting: &SourceSetting, value: &str) -> Result<(), InvalidSettingError> {
+    let invalid = |reason: String| Err(InvalidSettingError::new(setting, reason));
+    let is_name_list = [
+        source_setting::SECOND_FACTOR,
+        source_setting::AUTHN_CONTEXTS,
+        source_setting::GROUPS_FROM,
+        source_setting::ASSURANCE_FROM,
+    ]
+    .contains(&setting);
+    if is_name_list && SWITCH_WORDS.iter().any(|word| word.eq_ignore_ascii_case(value)) {
+        return invalid(format!(
+            "is not a switch, so it cannot be {value}: list the names that the IdP sends, or leave it empty"
+        ));
+    }
+    if setting != source_setting::ID_FROM {
+        return Ok(());
+    }
+    let is_valid = |name: &&str| is_known_identifier(name) || source.items(setting).any(|listed| listed == *name);
+    match value.split_whitespace().find(|name| !is_valid(name)) {
+        Some(name) => invalid(format!(
+            "has the unknown attribute {name}: use a name such as eduPersonPrincipalName or a URI, or add it to the source's id_from"
+        )),
+        None if value.is_empty() => invalid("must not be empty".to_owned()),
+        None => Ok(()),
+    }
+}
+
 pub(super) fn validate(source: &SourceConfig) -> Result<(), InvalidSettingError> {
     let mut seen = Vec::new();
     for (entity_id, assignment) in source.text(source_setting::IDP_RULES).lines().map(split_line) {
@@ -62,9 +102,7 @@ pub(super) fn validate(source: &SourceConfig) -> Result<(), InvalidSettingError>
         if seen.contains(&(entity_id, setting.name)) {
             return Err(invalid(format!("{} is set twice", setting.name)));
         }
-        if setting == source_setting::ID_FROM && value.is_empty() {
-            return Err(invalid("id_from must not be empty".to_owned()));
-        }
+        validate_value(source, setting, &value).map_err(|error| invalid(error.to_string()))?;
         seen.push((entity_id, setting.name));
         let mut single = source.clone();
         single.values.insert(setting.name.to_owned(), value);

@@ -7,19 +7,43 @@ use super::saml_patch::list_acs_urls;
 use super::saml_problem::load_problem;
 use crate::realms::realm::Realms;
 use crate::tokens::custom_claim;
-use crate::tokens::scope::parse_single_claim;
-use crate::tokens::token::{AARC_CLAIMS, USER_CLAIMS};
+use crate::tokens::scope::{ScopeList, parse_single_claim};
+use crate::tokens::token::{AARC_CLAIMS, JwtProfile, USER_CLAIMS};
 
 /// The user claims that the discovery document does not list.
 const UNLISTED_CLAIMS: [&str; 2] = ["sub", "ssh_keys"];
 /// The claims that only one scope releases, by that scope.
-const CLAIMS_BY_SCOPE: [(&str, &[&str]); 6] = [
+const CLAIMS_BY_SCOPE: [(&str, &[&str]); 11] = [
     ("attr", &["attr"]),
     ("email", &["email", "email_verified"]),
-    ("profile", &["name", "preferred_username", "given_name", "family_name", "middle_name", "nickname", "locale"]),
-    ("phone", &["phone_number"]),
+    (
+        "profile",
+        &[
+            "name",
+            "preferred_username",
+            "given_name",
+            "family_name",
+            "middle_name",
+            "nickname",
+            "profile",
+            "picture",
+            "website",
+            "gender",
+            "birthdate",
+            "zoneinfo",
+            "locale",
+            "updated_at",
+            "organisation_name",
+        ],
+    ),
+    ("phone", &["phone_number", "phone_number_verified"]),
     ("address", &["address"]),
     ("ssh-keys", &["ssh_keys"]),
+    ("eduperson_assurance", &["eduperson_assurance"]),
+    ("eduperson_entitlement", &["eduperson_entitlement"]),
+    ("eduperson_scoped_affiliation", &["eduperson_scoped_affiliation"]),
+    ("voperson_scoped_affiliation", &["voperson_scoped_affiliation"]),
+    ("voperson_external_affiliation", &["voperson_external_affiliation"]),
 ];
 
 /// A problem of a SAML client.
@@ -60,6 +84,33 @@ fn describe_days_left(days: u64) -> String {
     }
 }
 
+/// Returns whether any scope releases this claim to a SAML client with this token profile.
+fn is_available(claim: &str, profile: JwtProfile) -> bool {
+    match claim {
+        // SAML clients get these groups in the claim `groups`.
+        "wlcg.groups" => false,
+        "roles" => profile == JwtProfile::Kc,
+        "voperson_id" => profile == JwtProfile::Aarc,
+        _ if AARC_CLAIMS.contains(&claim) => profile != JwtProfile::Kc,
+        _ => USER_CLAIMS.contains(&claim) || UNLISTED_CLAIMS.contains(&claim),
+    }
+}
+
+/// Returns a scope that would release the claim, unless one of `scopes` does.
+fn find_missing_scope(claim: &str, scopes: &ScopeList, profile: JwtProfile) -> Option<&'static str> {
+    let has_entitlements = scopes.has("entitlements") || scopes.has("eduperson_entitlement");
+    let needed = match (claim, profile) {
+        ("groups", JwtProfile::Kc) => None,
+        ("groups", JwtProfile::Iam) if scopes.has("profile") => None,
+        ("groups", JwtProfile::Wlcg) if scopes.iter().any(|scope| scope.as_str().starts_with("wlcg.groups")) => None,
+        ("groups", JwtProfile::Aarc) | ("entitlements", _) if has_entitlements => None,
+        ("groups", _) => Some("groups"),
+        ("entitlements", _) => Some("entitlements"),
+        _ => CLAIMS_BY_SCOPE.iter().find(|(_, claims)| claims.contains(&claim)).map(|(scope, _)| *scope),
+    };
+    needed.filter(|scope| !scopes.has(scope))
+}
+
 /// Lists the attribute mappings of a SAML client that can never send a value.
 ///
 /// # Errors
@@ -72,6 +123,7 @@ pub fn list_claim_warnings(
     let Some(saml) = &client.row.saml else { return Ok(Vec::new()) };
     let scopes = client.row.scopes()?;
     let custom_claims = custom_claim::load_applicable(read, realm, client, &scopes)?;
+    let profile = JwtProfile::choose(&scopes, realm.row.default_profile()?);
     let mut warnings = Vec::new();
     for claim in saml.attributes.iter().filter_map(|line| Some(line.rsplit_once('=')?.1.trim())) {
         let parent = claim.split_once('.').map_or(claim, |(parent, _)| parent);
@@ -81,10 +133,9 @@ pub fn list_claim_warnings(
         let name = if matches!(parent, "attr" | "address") { parent } else { claim };
         let is_single_claim =
             scopes.iter().any(|scope| parse_single_claim(scope.as_str()).is_some_and(|(released, _)| released == name));
-        let needed = CLAIMS_BY_SCOPE.iter().find(|(_, claims)| claims.contains(&name)).map(|(scope, _)| *scope);
-        if !USER_CLAIMS.iter().chain(&AARC_CLAIMS).chain(&UNLISTED_CLAIMS).any(|known| *known == name) {
+        if !is_available(name, profile) {
             warnings.push(SamlClientWarning::UnknownClaim(claim.to_owned()));
-        } else if let Some(scope) = needed.filter(|scope| !is_single_claim && !scopes.has(scope)) {
+        } else if let Some(scope) = find_missing_scope(name, &scopes, profile).filter(|_| !is_single_claim) {
             warnings.push(SamlClientWarning::MissingScope { claim: claim.to_owned(), scope });
         }
     }
@@ -114,4 +165,33 @@ pub fn list_saml_warnings(
         days_left: expires_ms.saturating_sub(read.now().0).div_ceil(DAY_MS),
     }));
     Ok(warnings)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn groups_need_their_own_scope_or_that_of_the_token_profile() {
+        for (scopes, profile, expected) in [
+            ("email", JwtProfile::Iam, Some("groups")),
+            ("profile", JwtProfile::Iam, None),
+            ("profile", JwtProfile::Wlcg, Some("groups")),
+            ("groups", JwtProfile::Wlcg, None),
+            ("wlcg.groups:/cms", JwtProfile::Wlcg, None),
+            ("profile", JwtProfile::Aarc, Some("groups")),
+            ("entitlements", JwtProfile::Aarc, None),
+            ("email", JwtProfile::Kc, None),
+        ] {
+            assert_eq!(find_missing_scope("groups", &ScopeList::parse(scopes).unwrap(), profile), expected, "{scopes}");
+        }
+    }
+
+    #[test]
+    fn every_claim_needs_a_scope_unless_its_profile_always_has_it() {
+        let scopes = ScopeList::parse("openid").unwrap();
+        for claim in USER_CLAIMS.iter().chain(&AARC_CLAIMS).filter(|claim| is_available(claim, JwtProfile::Iam)) {
+            assert!(find_missing_scope(claim, &scopes, JwtProfile::Iam).is_some(), "{claim}");
+        }
+    }
 }
