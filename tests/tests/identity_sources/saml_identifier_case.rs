@@ -93,6 +93,24 @@ async fn administrator_cannot_link_another_spelling_of_another_users_identifier(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn user_who_was_created_at_sign_in_keeps_their_identifier_in_an_export() -> Result<()> {
+    if !saml::is_installed() {
+        return skip_test("this needs xmlsec1");
+    }
+    let FederationFixture { fixture, key, .. } = start(json!({ "user_name_from": "uid" })).await?;
+    sign_in(&fixture, 3, &key, &[(SUBJECT_ID, "Ab12@u3.example"), ("uid", "mira")]).await?;
+    fixture.cluster.create_other_realm(0).await?;
+    let dir = tempfile::tempdir()?;
+    let file = dir.path().join("users.jsonl");
+    fixture.woadctl(&format!("export --realm main --out {}", file.display()))?;
+    let report = fixture.woadctl(&format!("import file {} --realm other", file.display()))?;
+    ensure!(report.contains("an import creates local users"), "{report}");
+    fixture.woadctl(&format!("import --file {} --realm other", file.display()))?;
+    ensure!(fixture.woadctl("user linked-account list other mira")?.contains("Ab12@u3.example"));
+    fixture.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn erased_user_is_recognised_in_another_case() -> Result<()> {
     if !saml::is_installed() {
         return skip_test("this needs xmlsec1");

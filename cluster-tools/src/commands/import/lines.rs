@@ -10,7 +10,8 @@ use serde_json::Value;
 use crate::commands::OperatorContext;
 use crate::error::CliError;
 use crate::import::records::{
-    DEFAULT_CONCURRENCY, ImportTotals, Progress, RecordImporter, RecordKind, read_json_lines, sheet,
+    DEFAULT_CONCURRENCY, ImportTotals, Progress, RecordImporter, RecordKind, detach_from_sources, read_json_lines,
+    sheet,
 };
 use crate::input;
 use crate::output::print_note;
@@ -79,8 +80,11 @@ pub(crate) async fn run(operator: &OperatorContext, args: ImportLinesArgs) -> Re
         is_sheet = sheet::is_sheet(start.get(read..).unwrap_or_default());
     }
     let file = start.as_slice().chain(file);
-    let (lines, invalid_lines) =
+    let (mut lines, invalid_lines) =
         if is_sheet == Some(true) { sheet::read(file) } else { read_json_lines(file) }.map_err(file_error)?;
+    for warning in detach_from_sources(&mut lines) {
+        print_note(&format!("Warning: {warning}"));
+    }
     let mut tally = ImportTotals::new(invalid_lines);
     let progress = Progress::new(print_note);
     let import = RecordImporter {

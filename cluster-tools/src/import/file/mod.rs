@@ -71,11 +71,14 @@ pub(crate) fn build_plan(args: &ImportFileArgs) -> Result<ImportPlan, CliError> 
         return Ok(plan);
     }
     let is_sheet = is_workbook || text.lines().find_map(|line| sheet::is_sheet(line.as_bytes())) == Some(true);
-    let (lines, invalid_lines) =
+    let (mut lines, invalid_lines) =
         if is_sheet { sheet::read(text.as_bytes()) } else { crate::import::records::read_json_lines(text.as_bytes()) }
             .map_err(file_error)?;
     for line in invalid_lines {
         plan.reject((&format!("line {}", line.number), ""), line.reason);
+    }
+    for warning in crate::import::records::detach_from_sources(&mut lines) {
+        plan.report_row(super::RowVerdict::Altered, ("users", ""), warning);
     }
     records::add_to_plan(&mut plan, &lines, args.dates);
     Ok(plan)

@@ -9,6 +9,7 @@ mod membership;
 mod progress;
 mod record_line;
 pub(crate) mod sheet;
+mod source_users;
 mod totals;
 
 use crate::strict_json;
@@ -16,4 +17,5 @@ use crate::strict_json;
 pub(crate) use importer::{DEFAULT_CONCURRENCY, RecordImporter};
 pub(crate) use progress::Progress;
 pub(crate) use record_line::{RecordKind, RecordLine, read_json_lines};
+pub(crate) use source_users::detach_from_sources;
 pub(crate) use totals::ImportTotals;
