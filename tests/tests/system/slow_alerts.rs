@@ -292,6 +292,11 @@ async fn every_remaining_alert_fires_for_its_condition() -> Result<()> {
     fixture.cluster.node_mut(damaged)?.start(None)?;
     fixture.cluster.node_mut(damaged)?.wait_until_ready().await?;
     fixture.kill_leader_under_load(leader).await?;
+    // Only a leader that has seen the node acknowledge later entries detects the rollback, so that node must not lead.
+    let transfer = json!({ "to": fixture.cluster.node(leader)?.status_number("node").await? });
+    let admin = &fixture.cluster.node(leader)?.admin;
+    let transfer_back = async || (admin.post("/v1/cluster/transfer", &transfer).await.ok()?.status < 300).then_some(());
+    eventually("the former leader leads again", TIMEOUT, transfer_back).await?;
     fixture.cluster.assert_replicas_equal().await?;
     fixture.cluster.node_mut(damaged)?.terminate().await?;
     fs::remove_dir_all(&data)?;
