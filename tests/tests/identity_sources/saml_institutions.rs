@@ -105,7 +105,11 @@ async fn rules_apply_to_one_idp_only() -> Result<()> {
     fixture.assert_woadctl_fails(&format!("{update} --rule saml_key=x"), "expected SETTING=VALUE")?;
     fixture.assert_woadctl_fails(&format!("{update} --rule jit=always"), "must be one of create")?;
     fixture.assert_woadctl_fails(&format!("{update} --rule groups-include=("), "groups_include")?;
-    fixture.assert_woadctl_fails(&format!("{update} --rule mfa=false"), "is not a switch")?;
+    for rule in ["mfa=false", "mfa=required", "authn-contexts=PasswordProtectedTransport"] {
+        fixture.assert_woadctl_fails(&format!("{update} --rule {rule}"), "is not an authentication context class")?;
+    }
+    fixture.assert_woadctl_fails("source update main fed --mfa false", "mfa takes URIs")?;
+    fixture.assert_woadctl_fails(&format!("{update} --rule email-domains=off"), "idp_rules: ")?;
     fixture.assert_woadctl_fails(&format!("{update} --rule id-from=eduPersonPrinciple"), "unknown attribute")?;
     fixture.woadctl(&format!("{update} --rule mfa= --rule id-from=eduPersonPrincipalName"))?;
     fixture.woadctl(&format!(

@@ -194,6 +194,7 @@ fn validate_change(
     let error = error.or_else(|| crate::saml_sp::validate_metadata(document?, read.now().0 / 1000).err());
     let error = error.or_else(|| validate::validate_source(&new, &sources).err());
     let error = error
+        .or_else(|| crate::saml_sp::validate_new_classes(&new, old.as_ref()).err())
         .or_else(|| crate::saml_sp::validate_level(&new, read.level()).err())
         .or(validate::find_missing_group(read, &new, old.as_ref())?);
     Ok(error.map_or(Ok(new), |error| Err(error.into())))

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use woad_saml::attribute;
 use woad_settings::source_setting::{self, SourceSetting};
 
+use super::settings_validation::{CLASS_SETTINGS, is_switch_word, reject_class};
 use crate::mapping::UserMapping;
 use crate::setting_error::InvalidSettingError;
 use crate::setting_value::normalise_value;
@@ -30,8 +31,9 @@ pub const RULE_SETTINGS: [&SourceSetting; 14] = [
     source_setting::REQUEST_BINDING,
 ];
 
-/// The values with which an administrator would try to turn a list setting on or off.
-const SWITCH_WORDS: [&str; 7] = ["true", "false", "yes", "no", "on", "off", "none"];
+/// The settings of rules that list attributes or domains, but are named like switches.
+const NAME_SETTINGS: [&SourceSetting; 3] =
+    [source_setting::GROUPS_FROM, source_setting::ASSURANCE_FROM, source_setting::EMAIL_DOMAINS];
 
 /// Splits a line into the entity ID and the assignment.
 pub(super) fn split_line(line: &str) -> (&str, &str) {
@@ -58,39 +60,35 @@ pub(super) fn list_for_idp(source: &SourceConfig, entity_id: &str) -> BTreeMap<&
     assignments.map(|(setting, value)| (setting.name, value)).collect()
 }
 
-/// Returns whether `id_from` can name this identifier without the source's own `id_from` having it too.
+/// Returns whether a name is that of a well-known SAML identifier or attribute.
 fn is_known_identifier(name: &str) -> bool {
-    name.contains(':')
-        || ["nameID", "persistentNameID"].iter().any(|word| word.eq_ignore_ascii_case(name))
+    ["nameID", "persistentNameID"].iter().any(|word| word.eq_ignore_ascii_case(name))
         || attribute::resolve_indigo_alias(name).is_some()
         || attribute::find_known(name).is_some()
 }
 
-/// Rejects values that have the setting's type, but that no assertion would match.
+/// Rejects values that have the setting's type, but that no assertion is likely to match. A name that the source's own
+/// setting lists is always accepted.
 fn validate_value(source: &SourceConfig, setting: &SourceSetting, value: &str) -> Result<(), InvalidSettingError> {
     let invalid = |reason: String| Err(InvalidSettingError::new(setting, reason));
-    let is_name_list = [
-        source_setting::SECOND_FACTOR,
-        source_setting::AUTHN_CONTEXTS,
-        source_setting::GROUPS_FROM,
-        source_setting::ASSURANCE_FROM,
-    ]
-    .contains(&setting);
-    if is_name_list && SWITCH_WORDS.iter().any(|word| word.eq_ignore_ascii_case(value)) {
-        return invalid(format!(
-            "is not a switch, so it cannot be {value}: list the names that the IdP sends, or leave it empty"
-        ));
-    }
-    if setting != source_setting::ID_FROM {
-        return Ok(());
-    }
-    let is_valid = |name: &&str| is_known_identifier(name) || source.items(setting).any(|listed| listed == *name);
-    match value.split_whitespace().find(|name| !is_valid(name)) {
-        Some(name) => invalid(format!(
-            "has the unknown attribute {name}: use a name such as eduPersonPrincipalName or a URI, or add it to the source's id_from"
-        )),
-        None if value.is_empty() => invalid("must not be empty".to_owned()),
-        None => Ok(()),
+    let mut plain_names = value
+        .split_whitespace()
+        .filter(|name| !name.contains(':') && source.items(setting).all(|listed| listed != *name));
+    if CLASS_SETTINGS.contains(&setting) {
+        plain_names.next().map_or(Ok(()), |name| Err(reject_class(setting, name)))
+    } else if setting == source_setting::ID_FROM {
+        match plain_names.find(|name| !is_known_identifier(name)) {
+            Some(name) => invalid(format!(
+                "has the unknown attribute {name}: use a name such as eduPersonPrincipalName or a URI, or add it to the \
+                 source's id_from"
+            )),
+            None if value.is_empty() => invalid("must not be empty".to_owned()),
+            None => Ok(()),
+        }
+    } else if NAME_SETTINGS.contains(&setting) && is_switch_word(value) {
+        invalid(format!("is a list of names, so it cannot be {value}; leave it empty to turn it off"))
+    } else {
+        Ok(())
     }
 }
 

@@ -183,7 +183,9 @@ pub fn list_idp_views(
     };
     idps::for_each_including_blocked(view, &source, &mut offer)?;
     let blocked = idps::list_blocked(view, realm)?;
-    let named = list_configured(&source).chain(blocked.iter().map(String::as_str));
+    // Any IdP may have been a member of a federation, but a source for a single IdP has no others.
+    let former_members = blocked.iter().filter(|_| source.is_on(source_setting::FEDERATION));
+    let named = list_configured(&source).chain(former_members.map(String::as_str));
     exact_match.into_iter().chain(named.map(without_metadata)).for_each(offer);
     let next = page.keys().take(limit).next_back().filter(|_| page.len() > limit).cloned();
     let rejections = identity_source::list_saml_rejections(view, realm, caller)?;

@@ -31,4 +31,4 @@ pub use service_provider::{
 };
 pub use woad_saml::{EncodedRequest, LocalSp, ReceivedMessage, SamlError, SamlIdp, SamlKeyPairs, VerifiedAssertion};
 
-pub(crate) use settings_validation::{validate_level, validate_metadata, validate_settings};
+pub(crate) use settings_validation::{validate_level, validate_metadata, validate_new_classes, validate_settings};

@@ -67,6 +67,41 @@ fn validate_feeds(source: &SourceConfig) -> Result<(), InvalidSettingError> {
     Err(InvalidSettingError::new(setting, reason))
 }
 
+/// The settings that list authentication context classes.
+pub(super) const CLASS_SETTINGS: [&source_setting::SourceSetting; 2] =
+    [source_setting::SECOND_FACTOR, source_setting::AUTHN_CONTEXTS];
+
+/// Returns whether a value is an attempt to turn a setting on or off.
+pub(super) fn is_switch_word(value: &str) -> bool {
+    ["true", "false", "yes", "no", "on", "off", "0", "1", "none", "required"]
+        .iter()
+        .any(|word| word.eq_ignore_ascii_case(value))
+}
+
+pub(super) fn reject_class(setting: &source_setting::SourceSetting, value: &str) -> InvalidSettingError {
+    let option = if setting == source_setting::SECOND_FACTOR { "mfa" } else { "authn-contexts" };
+    let reason = format!(
+        "{value} is not an authentication context class; {option} takes URIs such as https://refeds.org/profile/mfa, \
+         or nothing"
+    );
+    InvalidSettingError::new(setting, reason)
+}
+
+/// Rejects a new authentication context class such as `false`. Other classes need not be URIs, and stored ones are not
+/// checked, because release 0.3 accepted any word.
+pub(crate) fn validate_new_classes(
+    source: &SourceConfig,
+    old: Option<&SourceConfig>,
+) -> Result<(), InvalidSettingError> {
+    for setting in CLASS_SETTINGS.into_iter().filter(|_| source.kind == source_setting::SourceKind::Saml) {
+        let is_new = old.is_none_or(|old| old.text(setting) != source.text(setting));
+        if let Some(word) = source.items(setting).find(|word| is_new && is_switch_word(word)) {
+            return Err(reject_class(setting, word));
+        }
+    }
+    Ok(())
+}
+
 /// Rejects the settings that nodes of release 0.3 would ignore or fail to load, while such nodes may be running.
 pub(crate) fn validate_level(source: &SourceConfig, level: ClusterLevel) -> Result<(), InvalidSettingError> {
     let new_settings = [

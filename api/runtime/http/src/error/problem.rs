@@ -58,9 +58,10 @@ impl From<DomainError> for Problem {
         let text = error.to_string();
         let text = error.field.map_or(text.clone(), |field| text.replacen(field, &to_snake_case(field), 1));
         let mut detail = text.chars();
-        let starts_with_file_name =
-            text.split_once(": ").is_some_and(|(name, _)| name.contains('.') && !name.contains(' '));
-        let first = detail.next().map(|first| if starts_with_file_name { first } else { first.to_ascii_uppercase() });
+        // File names and setting names keep their case.
+        let starts_with_name =
+            text.split_once(": ").is_some_and(|(name, _)| name.contains(['.', '_']) && !name.contains(' '));
+        let first = detail.next().map(|first| if starts_with_name { first } else { first.to_ascii_uppercase() });
         Self::new(status, first.into_iter().chain(detail).collect::<String>()).with_kind(error.code)
     }
 }

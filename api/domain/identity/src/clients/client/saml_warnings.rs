@@ -12,6 +12,15 @@ use crate::tokens::token::{AARC_CLAIMS, JwtProfile, USER_CLAIMS};
 
 /// The user claims that the discovery document does not list.
 const UNLISTED_CLAIMS: [&str; 2] = ["sub", "ssh_keys"];
+/// The members of the claim `address`.
+const ADDRESS_CLAIMS: [&str; 6] = [
+    "address.formatted",
+    "address.street_address",
+    "address.locality",
+    "address.region",
+    "address.postal_code",
+    "address.country",
+];
 /// The claims that only one scope releases, by that scope.
 const CLAIMS_BY_SCOPE: [(&str, &[&str]); 11] = [
     ("attr", &["attr"]),
@@ -50,7 +59,7 @@ const CLAIMS_BY_SCOPE: [(&str, &[&str]); 11] = [
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SamlClientWarning {
     /// An attribute is mapped to a claim that does not exist.
-    #[error("saml_attributes: the client has no claim named {0}, so that attribute is never sent")]
+    #[error("saml_attributes: the client has no claim named {0}, so that attribute is never sent{hint}", hint = suggest_claim(.0))]
     UnknownClaim(String),
     /// An attribute is mapped to a claim that the client's scopes do not release.
     #[error("saml_attributes: the claim {claim} is sent only if the client has the scope {scope}")]
@@ -76,6 +85,15 @@ pub enum SamlClientWarning {
     },
 }
 
+fn suggest_claim(unknown: &str) -> &'static str {
+    match unknown {
+        "wlcg.groups" => "; map the claim groups instead",
+        "attr" => "; map a single attribute, such as attr.office",
+        _ if unknown.starts_with("address") => "; map a part of the address, such as address.locality",
+        _ => "",
+    }
+}
+
 fn describe_days_left(days: u64) -> String {
     match days {
         0 => "has expired".to_owned(),
@@ -87,8 +105,9 @@ fn describe_days_left(days: u64) -> String {
 /// Returns whether any scope releases this claim to a SAML client with this token profile.
 fn is_available(claim: &str, profile: JwtProfile) -> bool {
     match claim {
-        // SAML clients get these groups in the claim `groups`.
-        "wlcg.groups" => false,
+        // An attribute cannot hold an object, and SAML clients get WLCG groups in the claim `groups`.
+        "attr" | "address" | "wlcg.groups" => false,
+        _ if claim.starts_with("attr.") || ADDRESS_CLAIMS.contains(&claim) => true,
         "roles" => profile == JwtProfile::Kc,
         "voperson_id" => profile == JwtProfile::Aarc,
         _ if AARC_CLAIMS.contains(&claim) => profile != JwtProfile::Kc,
@@ -99,13 +118,18 @@ fn is_available(claim: &str, profile: JwtProfile) -> bool {
 /// Returns a scope that would release the claim, unless one of `scopes` does.
 fn find_missing_scope(claim: &str, scopes: &ScopeList, profile: JwtProfile) -> Option<&'static str> {
     let has_entitlements = scopes.has("entitlements") || scopes.has("eduperson_entitlement");
+    let has_single_claim = |claim: &str| {
+        scopes.iter().any(|scope| parse_single_claim(scope.as_str()).is_some_and(|(released, _)| released == claim))
+    };
     let needed = match (claim, profile) {
         ("groups", JwtProfile::Kc) => None,
-        ("groups", JwtProfile::Iam) if scopes.has("profile") => None,
+        ("groups", JwtProfile::Iam) if scopes.has("profile") || has_single_claim(claim) => None,
         ("groups", JwtProfile::Wlcg) if scopes.iter().any(|scope| scope.as_str().starts_with("wlcg.groups")) => None,
         ("groups", JwtProfile::Aarc) | ("entitlements", _) if has_entitlements => None,
         ("groups", _) => Some("groups"),
         ("entitlements", _) => Some("entitlements"),
+        ("email_verified", _) if has_single_claim("email") => None,
+        _ if has_single_claim(claim) => None,
         _ => CLAIMS_BY_SCOPE.iter().find(|(_, claims)| claims.contains(&claim)).map(|(scope, _)| *scope),
     };
     needed.filter(|scope| !scopes.has(scope))
@@ -131,11 +155,9 @@ pub fn list_claim_warnings(
             continue;
         }
         let name = if matches!(parent, "attr" | "address") { parent } else { claim };
-        let is_single_claim =
-            scopes.iter().any(|scope| parse_single_claim(scope.as_str()).is_some_and(|(released, _)| released == name));
-        if !is_available(name, profile) {
+        if !is_available(claim, profile) {
             warnings.push(SamlClientWarning::UnknownClaim(claim.to_owned()));
-        } else if let Some(scope) = find_missing_scope(name, &scopes, profile).filter(|_| !is_single_claim) {
+        } else if let Some(scope) = find_missing_scope(name, &scopes, profile) {
             warnings.push(SamlClientWarning::MissingScope { claim: claim.to_owned(), scope });
         }
     }
@@ -178,6 +200,8 @@ mod tests {
             ("profile", JwtProfile::Iam, None),
             ("profile", JwtProfile::Wlcg, Some("groups")),
             ("groups", JwtProfile::Wlcg, None),
+            ("claim:groups", JwtProfile::Iam, None),
+            ("claim:groups", JwtProfile::Wlcg, Some("groups")),
             ("wlcg.groups:/cms", JwtProfile::Wlcg, None),
             ("profile", JwtProfile::Aarc, Some("groups")),
             ("entitlements", JwtProfile::Aarc, None),
@@ -185,6 +209,16 @@ mod tests {
         ] {
             assert_eq!(find_missing_scope("groups", &ScopeList::parse(scopes).unwrap(), profile), expected, "{scopes}");
         }
+    }
+
+    #[test]
+    fn only_the_members_of_an_object_can_be_sent() {
+        let claims = ["attr", "attr.office", "address", "address.city", "address.locality"];
+        assert_eq!(claims.map(|claim| is_available(claim, JwtProfile::Iam)), [false, true, false, false, true]);
+        assert_eq!(
+            find_missing_scope("email_verified", &ScopeList::parse("claim:email").unwrap(), JwtProfile::Iam),
+            None
+        );
     }
 
     #[test]

@@ -59,7 +59,7 @@ pub enum LinkIdentityError {
     #[error("no such user")]
     NotFound,
     /// Another user has this identity, or an equivalent one. The error does not reveal which user.
-    #[error("another account has this identity")]
+    #[error("another account has this identity{hint}", hint = if *.0 == IdentityKind::Saml { ", in this or another spelling" } else { "" })]
     Taken(IdentityKind),
     /// The identity belonged to an erased user.
     #[error("this certificate, key or account {}", ERASED_MESSAGE)]
