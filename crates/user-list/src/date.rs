@@ -30,7 +30,16 @@ pub fn normalise(text: &str, order: Option<DateOrder>) -> Result<String, String>
         None if second > 12 => (third, first, second),
         None => return Err(format!("{day} is ambiguous: pass --dates dmy or --dates mdy")),
     };
-    Ok(format!("{year:04}-{month:02}-{day:02}{time}"))
+    Ok(format!("{year:04}-{month:02}-{day:02}{}", to_24_hours(time).as_deref().unwrap_or(time)))
+}
+
+/// Rewrites a time such as ` 1:25:31 PM` as ` 13:25:31`. Returns `None` for any other form.
+fn to_24_hours(time: &str) -> Option<String> {
+    let (clock, half) = time.trim().split_once(char::is_whitespace)?;
+    let (hour, rest) = clock.split_once(':')?;
+    let hour = hour.parse::<usize>().ok().filter(|hour| (1..=12).contains(hour))?;
+    let halves = ["AM", "PM"].iter().position(|name| name.eq_ignore_ascii_case(half))?;
+    Some(format!(" {:02}:{rest}", hour % 12 + 12 * halves))
 }
 
 #[cfg(test)]
@@ -44,6 +53,9 @@ mod tests {
         }
         assert_eq!(normalise("01/02/2027 12:00", Some(DateOrder::Mdy)).as_deref(), Ok("2027-01-02 12:00"));
         assert_eq!(normalise("2027-01-31T12:00:00+01:00", None).as_deref(), Ok("2027-01-31T12:00:00+01:00"));
+        for (time, expected) in [("12:00:00 AM", "00:00:00"), ("12:30 pm", "12:30"), ("1:25:31\u{202f}PM", "13:25:31")] {
+            assert_eq!(normalise(&format!("8/19/2027 {time}"), None), Ok(format!("2027-08-19 {expected}")));
+        }
         assert!(normalise("01/02/2027", None).unwrap_err().contains("--dates"));
         assert!(normalise("1.2.27", None).unwrap_err().contains("four digits"));
     }

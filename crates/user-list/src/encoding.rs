@@ -14,11 +14,12 @@ pub fn decode(
     bytes: &[u8],
     fallback: Option<&'static Encoding>,
 ) -> io::Result<(Zeroizing<String>, Option<&'static Encoding>)> {
-    let mut unicode = Zeroizing::new(Vec::new());
+    let mut unicode = Zeroizing::new(Vec::with_capacity(bytes.len()));
     woad_text_file::Utf8Reader::new(bytes).read_to_end(&mut unicode)?;
-    if let Ok(text) = str::from_utf8(&unicode) {
-        return Ok((text.to_owned().into(), None));
-    }
+    let unicode = match String::from_utf8(std::mem::take(&mut *unicode)) {
+        Ok(text) => return Ok((text.into(), None)),
+        Err(error) => Zeroizing::new(error.into_bytes()),
+    };
     // Decoding with another encoding would corrupt every name that is valid UTF-8.
     if fallback.is_none() && unicode.utf8_chunks().any(|chunk| !chunk.valid().is_ascii()) {
         return Err(io::Error::other(

@@ -16,11 +16,14 @@ pub enum RowError {
     /// The row has more cells than the header, which has this many.
     #[error("has more cells than the {0} columns of the header")]
     TooManyCells(usize),
-    /// The `active` cell is neither true nor false.
-    #[error("the active column must be true or false")]
-    InvalidActive,
+    /// The cell with this number, from 1, is in a status column, and is empty or has an unknown value.
+    #[error("has no valid status in cell {0}; expected a value such as true, false, active or suspended")]
+    InvalidStatus(usize),
+    /// The row's password is a hash.
+    #[error("has a hashed password, which cannot be imported from a sheet; clear the password and its hash function")]
+    HashedPassword,
     /// The row has no user name.
-    #[error("the user_name column is empty")]
+    #[error("has no user name")]
     MissingUserName,
 }
 
@@ -37,23 +40,30 @@ pub enum SheetError {
     #[error("its first line {0}")]
     InvalidFirstLine(RowError),
     /// No row names a known column.
-    #[error("does not begin with the names of its columns; the supported columns are {supported}")]
+    #[error("does not begin with the names of its columns; the supported columns are {supported}, and --column maps others")]
     MissingHeader {
         /// The names of the supported columns.
         supported: String,
     },
-    /// A column cannot be imported.
-    #[error("has the unknown column {heading:?}; the supported columns are {supported}")]
-    UnknownColumn {
-        /// The column's heading.
-        heading: String,
-        /// The names of the supported columns.
-        supported: String,
-    },
+    /// The column with this heading is unknown, but seems to state which accounts are closed.
+    #[error(
+        "has the unknown column {0:?}, which may state which accounts are closed; pass --column \"{0}=FIELD\", where \
+         FIELD is active, suspended, end_time or skip"
+    )]
+    UnknownStatusColumn(String),
+    /// A mapping names a column that the sheet does not have.
+    #[error("has no column {0:?}, which --column names")]
+    MappedColumnNotFound(String),
+    /// The header is too wide.
+    #[error("has more than {} columns", crate::header::MAX_COLUMNS)]
+    TooManyColumns,
+    /// The line with this number is too long.
+    #[error("line {0} is longer than 1 MiB")]
+    LineTooLong(usize),
     /// The column with this heading fills the same field as an earlier one.
-    #[error("has two columns for the same field; the second is {0:?}")]
+    #[error("has two columns for the same field; the second is {0:?}: rename it, or skip it with --column")]
     DuplicateColumn(String),
-    /// There is no column for the user name.
-    #[error("has no column user_name, which is required")]
+    /// There is no column for the user name, and none for the email address that would replace it.
+    #[error("has no column user_name or email; choose one with --column HEADING=user_name")]
     MissingUserNameColumn,
 }

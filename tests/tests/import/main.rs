@@ -11,5 +11,8 @@ mod indigo_pitfalls;
 mod interrupted;
 mod keycloak;
 mod keycloak_export;
+mod ldif;
+mod limits;
 mod scim;
+mod user_exports;
 mod voms;

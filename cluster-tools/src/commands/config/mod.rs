@@ -2,6 +2,7 @@
 
 pub(crate) mod as_code;
 pub(crate) mod from_indigo;
+mod yaml_limits;
 
 use clap::Subcommand;
 

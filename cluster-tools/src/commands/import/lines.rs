@@ -6,9 +6,11 @@ use std::path::PathBuf;
 use clap::Args;
 use parking_lot::Mutex;
 use serde_json::Value;
+use woad_user_list::ColumnMapping;
 
 use crate::commands::OperatorContext;
 use crate::error::CliError;
+use crate::import::file::MAX_FILE_BYTES;
 use crate::import::records::{
     DEFAULT_CONCURRENCY, ImportTotals, Progress, RecordImporter, RecordKind, detach_from_sources, read_json_lines,
     sheet,
@@ -36,6 +38,9 @@ pub(super) struct ImportLinesArgs {
     /// Number of concurrent requests.
     #[arg(long, value_name = "NUMBER", default_value_t = DEFAULT_CONCURRENCY, value_parser = parse_parallelism)]
     parallel: usize,
+    /// Meaning of a column in a CSV file, such as Room=attr.room, Locked=suspended or Remarks=skip. Can be repeated.
+    #[arg(long, value_name = "HEADING=FIELD")]
+    column: Vec<ColumnMapping>,
 }
 
 pub(super) fn parse_parallelism(text: &str) -> Result<usize, String> {
@@ -80,8 +85,21 @@ pub(crate) async fn run(operator: &OperatorContext, args: ImportLinesArgs) -> Re
         is_sheet = sheet::is_sheet(start.get(read..).unwrap_or_default());
     }
     let file = start.as_slice().chain(file);
-    let (mut lines, invalid_lines) =
-        if is_sheet == Some(true) { sheet::read(file) } else { read_json_lines(file) }.map_err(file_error)?;
+    let (mut lines, invalid_lines) = if is_sheet == Some(true) {
+        let bytes = woad_text_file::read(file, MAX_FILE_BYTES).map_err(file_error)?;
+        let (lines, invalid_lines, report) = sheet::read(&bytes, &args.column).map_err(file_error)?;
+        for column in report.unused_columns {
+            print_note(&format!("Warning: {:?}: {}", column.heading, sheet::UNUSED_COLUMN_REASON));
+        }
+        if report.lacks_status {
+            print_note(&format!("Warning: {}", sheet::MISSING_STATUS_WARNING));
+        }
+        (lines, invalid_lines)
+    } else if args.column.is_empty() {
+        read_json_lines(file).map_err(file_error)?
+    } else {
+        return Err(CliError::Usage("--column applies only to CSV files".to_owned()));
+    };
     for warning in detach_from_sources(&mut lines) {
         print_note(&format!("Warning: {warning}"));
     }

@@ -2,8 +2,9 @@
 
 use std::io::{BufRead, Read as _};
 
-/// Maximum statement size in bytes. Dump programs stay below it unless configured otherwise.
-const MAX_STATEMENT_BYTES: usize = 1 << 30;
+/// The maximum size of a statement or line. Dump programs start a new statement after `--net-buffer-length` bytes, which
+/// is 1 MiB by default and at most 16 MiB.
+const MAX_STATEMENT_BYTES: usize = 64 << 20;
 
 /// Reads statements one by one.
 pub(super) struct StatementReader<R> {
@@ -27,8 +28,19 @@ impl<R: BufRead> StatementReader<R> {
         self.line.clear();
         self.offset = 0;
         self.line_number += 1;
-        let read = self.reader.by_ref().take(MAX_STATEMENT_BYTES as u64).read_until(b'\n', &mut self.line);
-        Ok(read.map_err(|error| format!("cannot be read completely: {error}"))? != 0)
+        let read = self.reader.by_ref().take(MAX_STATEMENT_BYTES as u64 + 1).read_until(b'\n', &mut self.line);
+        let length = read.map_err(|error| format!("cannot be read completely: {error}"))?;
+        self.check_size(length).map(|()| length != 0)
+    }
+
+    fn check_size(&self, bytes: usize) -> Result<(), String> {
+        if bytes > MAX_STATEMENT_BYTES {
+            return Err(format!(
+                "line {}: a statement is larger than 64 MiB; create the dump with --skip-extended-insert",
+                self.line_number
+            ));
+        }
+        Ok(())
     }
 
     /// Skips the current line if it is not part of a statement. Returns whether the line was skipped.
@@ -78,11 +90,9 @@ impl<R: BufRead> StatementReader<R> {
             });
             statement.extend_from_slice(rest.get(..end.unwrap_or(rest.len())).unwrap_or_default());
             self.offset += end.map_or(rest.len(), |end| end + 1);
+            self.check_size(statement.len())?;
             if end.is_some() {
                 return Ok(Some(statement));
-            }
-            if statement.len() > MAX_STATEMENT_BYTES {
-                return Err("has a statement of more than 1 GiB".to_owned());
             }
         }
     }

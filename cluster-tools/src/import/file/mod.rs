@@ -4,23 +4,26 @@
 mod ldif;
 mod records;
 mod workbook;
+mod workbook_limits;
 
 use std::io;
 use std::path::PathBuf;
 
 use clap::Args;
 use encoding_rs::Encoding;
+use woad_user_list::ColumnMapping;
 use woad_user_list::date::DateOrder;
+use woad_user_list::sheet::SheetReport;
 use zeroize::Zeroizing;
 
-use super::ImportPlan;
+use super::{ImportPlan, RowVerdict};
 use crate::error::CliError;
-use crate::import::records::sheet;
+use crate::import::records::{read_json_lines, sheet};
 use crate::input;
 use crate::output::print_note;
 
 /// Maximum file size in bytes, enough for about ten million users.
-const MAX_FILE_BYTES: u64 = 4 << 30;
+pub(crate) const MAX_FILE_BYTES: u64 = 4 << 30;
 
 #[derive(Args)]
 pub(crate) struct ImportFileArgs {
@@ -36,6 +39,9 @@ pub(crate) struct ImportFileArgs {
     /// Order of day and month in dates such as 01/02/2027.
     #[arg(long, value_name = "ORDER", value_enum)]
     dates: Option<DateOrder>,
+    /// Meaning of a column in a sheet, such as Room=attr.room, Locked=suspended or Remarks=skip. Can be repeated.
+    #[arg(long, value_name = "HEADING=FIELD")]
+    column: Vec<ColumnMapping>,
 }
 
 fn parse_encoding(label: &str) -> Result<&'static Encoding, String> {
@@ -49,6 +55,15 @@ fn decode_text(bytes: &[u8], requested: Option<&'static Encoding>) -> io::Result
         print_note(&format!("the file is not UTF-8 and is read as {}; use --encoding to change this", encoding.name()));
     }
     Ok(text)
+}
+
+fn report_columns(plan: &mut ImportPlan, report: &SheetReport) {
+    for column in &report.unused_columns {
+        plan.skip_rows(&format!("column {:?}", column.heading), column.rows, sheet::UNUSED_COLUMN_REASON);
+    }
+    if report.lacks_status {
+        plan.report_row(RowVerdict::Urgent, ("header", ""), sheet::MISSING_STATUS_WARNING);
+    }
 }
 
 /// Reads the file and builds the import plan.
@@ -65,15 +80,24 @@ pub(crate) fn build_plan(args: &ImportFileArgs) -> Result<ImportPlan, CliError> 
         decode_text(&bytes, args.encoding)
     };
     let text = text.map_err(file_error)?;
+    drop(bytes);
+    let is_ldif = !is_workbook && ldif::is_ldif(&text);
+    let is_sheet = is_workbook || (!is_ldif && text.lines().find_map(|line| sheet::is_sheet(line.as_bytes())) == Some(true));
+    if !is_sheet && !args.column.is_empty() {
+        return Err(CliError::Usage("--column applies only to CSV files and workbooks".to_owned()));
+    }
     let mut plan = ImportPlan::default();
-    if !is_workbook && ldif::is_ldif(&text) {
-        ldif::add_to_plan(&mut plan, &text);
+    if is_ldif {
+        ldif::add_to_plan(&mut plan, &text).map_err(|error| file_error(io::Error::other(error)))?;
         return Ok(plan);
     }
-    let is_sheet = is_workbook || text.lines().find_map(|line| sheet::is_sheet(line.as_bytes())) == Some(true);
-    let (mut lines, invalid_lines) =
-        if is_sheet { sheet::read(text.as_bytes()) } else { crate::import::records::read_json_lines(text.as_bytes()) }
-            .map_err(file_error)?;
+    let (mut lines, invalid_lines) = if is_sheet {
+        let (lines, invalid_lines, report) = sheet::read(text.as_bytes(), &args.column).map_err(file_error)?;
+        report_columns(&mut plan, &report);
+        (lines, invalid_lines)
+    } else {
+        read_json_lines(text.as_bytes()).map_err(file_error)?
+    };
     for line in invalid_lines {
         plan.reject((&format!("line {}", line.number), ""), line.reason);
     }

@@ -3,34 +3,52 @@
 use std::collections::BTreeMap;
 use std::io::{self, Cursor};
 
-use calamine::{Data, Reader as _, SheetVisible, Sheets};
+use calamine::{Cell, Data, DataRef, Reader as _, SheetVisible, Sheets};
 use zeroize::Zeroizing;
+
+use super::workbook_limits::{self, WorkbookError, WorkbookSize};
 
 /// No user list is wider than this. A stray cell far to the right would otherwise make every row that long.
 const MAX_COLUMNS: u32 = 256;
+/// The number of rows that Excel and LibreOffice support.
+const MAX_ROWS: u32 = 1 << 20;
 
 /// The non-empty cells, by zero-based row and column.
 type SheetCells = BTreeMap<(u32, u32), Data>;
 
-fn read_cells(book: &mut Sheets<Cursor<&[u8]>>, name: &str) -> Result<SheetCells, calamine::Error> {
+/// Collects cells one by one. Each gets its own copy of a shared string, so their total size is checked again.
+fn collect_cells<'a>(mut next_cell: impl FnMut() -> Option<Option<Cell<DataRef<'a>>>>, size: &mut WorkbookSize) -> Result<SheetCells, WorkbookError> {
     let mut sheet_cells = SheetCells::new();
-    if let Sheets::Xlsx(book) = book {
-        // Read cell by cell, because a range allocates every cell between its corners.
-        let mut reader = book.worksheet_cells_reader(name)?;
-        while let Some(cell) = reader.next_cell()? {
-            sheet_cells.insert(cell.get_position(), cell.get_value().clone().into());
+    while let Some(cell) = next_cell().ok_or(WorkbookError::Unreadable)? {
+        let value = Data::from(cell.get_value().clone());
+        if value != Data::Empty {
+            size.add(1, if let Data::String(text) = &value { text.len() as u64 } else { 0 })?;
+            sheet_cells.insert(cell.get_position(), value);
         }
-    } else {
-        let range = book.worksheet_range(name)?;
-        let (top, left) = range.start().unwrap_or_default();
-        let absolute_position =
-            |row: usize, column: usize| Some((top + u32::try_from(row).ok()?, left + u32::try_from(column).ok()?));
-        sheet_cells.extend(
-            range.used_cells().filter_map(|(row, column, cell)| Some((absolute_position(row, column)?, cell.clone()))),
-        );
     }
-    sheet_cells.retain(|_, cell| *cell != Data::Empty);
     Ok(sheet_cells)
+}
+
+fn read_cells(book: &mut Sheets<Cursor<&[u8]>>, name: &str, size: &mut WorkbookSize) -> Result<SheetCells, WorkbookError> {
+    // Where possible, avoid a range, because it allocates every cell between its corners.
+    match book {
+        Sheets::Xlsx(book) => {
+            let mut reader = book.worksheet_cells_reader(name).map_err(|_| WorkbookError::Unreadable)?;
+            collect_cells(|| reader.next_cell().ok(), size)
+        }
+        Sheets::Xlsb(book) => {
+            let mut reader = book.worksheet_cells_reader(name).map_err(|_| WorkbookError::Unreadable)?;
+            collect_cells(|| reader.next_cell().ok(), size)
+        }
+        Sheets::Xls(_) | Sheets::Ods(_) => {
+            let range = book.worksheet_range(name).map_err(|_| WorkbookError::Unreadable)?;
+            let (top, left) = range.start().unwrap_or_default();
+            let absolute_position =
+                |row: usize, column: usize| Some((top + u32::try_from(row).ok()?, left + u32::try_from(column).ok()?));
+            let cells = range.used_cells();
+            Ok(cells.filter_map(|(row, column, cell)| Some((absolute_position(row, column)?, cell.clone()))).collect())
+        }
+    }
 }
 
 fn format_cell_value(cell: &Data) -> String {
@@ -48,15 +66,19 @@ fn format_cell_value(cell: &Data) -> String {
 
 /// Converts the sheet with this name, or else the only visible sheet with content, to CSV.
 pub(super) fn convert_to_csv(bytes: &[u8], requested: Option<&str>) -> io::Result<Zeroizing<String>> {
-    let unreadable_error = |_| io::Error::other("cannot be read as a workbook; is it damaged or password-protected?");
-    let mut book = calamine::open_workbook_auto_from_rs(Cursor::new(bytes)).map_err(unreadable_error)?;
+    if bytes.starts_with(b"PK") {
+        workbook_limits::check_archive(bytes).map_err(io::Error::other)?;
+    }
+    let book = calamine::open_workbook_auto_from_rs(Cursor::new(bytes));
+    let mut book = book.map_err(|_| io::Error::other(WorkbookError::Unreadable))?;
+    let mut size = WorkbookSize::default();
     let mut non_empty = Vec::new();
     for sheet in book.sheets_metadata().to_vec() {
         if requested
             .map_or(sheet.visible == SheetVisible::Visible, |requested| requested.eq_ignore_ascii_case(&sheet.name))
         {
             non_empty.extend(
-                Some(read_cells(&mut book, &sheet.name).map_err(unreadable_error)?).filter(|cells| !cells.is_empty()),
+                Some(read_cells(&mut book, &sheet.name, &mut size).map_err(io::Error::other)?).filter(|cells| !cells.is_empty()),
             );
         }
     }
@@ -72,6 +94,9 @@ pub(super) fn convert_to_csv(bytes: &[u8], requested: Option<&str>) -> io::Resul
     let mut csv = Zeroizing::new(String::new());
     let mut cursor = (0, first_column);
     for ((row, column), cell) in &cells {
+        if *row >= MAX_ROWS {
+            return Err(io::Error::other(WorkbookError::Unreadable));
+        }
         if *column - first_column >= MAX_COLUMNS || matches!(cell, Data::Error(_)) {
             return Err(io::Error::other(format!(
                 "row {} has a cell with an error, or beyond {MAX_COLUMNS} columns",

@@ -3,13 +3,15 @@
 
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::io::BufReader;
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
 use super::{ImportKeycloakArgs, array_field, get_str};
 use crate::error::CliError;
+
+/// The maximum size of one file. Keycloak writes 50 users per file unless it is told to write a single one.
+const MAX_FILE_BYTES: u64 = 1 << 30;
 
 /// A realm with its users, from whichever files they are in.
 pub(super) struct RealmExport {
@@ -23,16 +25,14 @@ pub(super) struct RealmExport {
 
 fn read_json(path: &Path) -> Result<Value, CliError> {
     let file_error = |source| CliError::File { path: path.to_owned(), source };
-    let file = BufReader::new(woad_text_file::Utf8Reader::new(File::open(path).map_err(file_error)?));
+    let bytes = File::open(path).and_then(|file| woad_text_file::read(file, MAX_FILE_BYTES)).map_err(file_error)?;
     // The parser's error would quote the file's content.
     let parse_error = |error: serde_json::Error| {
-        file_error(std::io::Error::other(format!(
-            "is not valid JSON (line {}, column {})",
-            error.line(),
-            error.column()
-        )))
+        let is_too_deep = error.to_string().starts_with("recursion limit");
+        let reason = if is_too_deep { "is nested more than 127 levels deep" } else { "is not valid JSON" };
+        file_error(std::io::Error::other(format!("{reason} (line {}, column {})", error.line(), error.column())))
     };
-    serde_json::from_reader(file).map_err(parse_error)
+    serde_json::from_slice(&bytes).map_err(parse_error)
 }
 
 fn file_name(path: &Path) -> String {

@@ -1,29 +1,33 @@
 //! Converts the users of a spreadsheet to import records.
 
-use std::io::{self, Read};
+use std::io;
 
 use serde_json::{Map, Value};
+use woad_user_list::ColumnMapping;
 pub(crate) use woad_user_list::sheet::is_sheet;
-use woad_user_list::sheet::{self, SheetUser};
-use zeroize::Zeroizing;
+use woad_user_list::sheet::{self, SheetReport, SheetUser};
 
 use super::record_line::{InvalidLine, RecordKind, RecordLine};
 
-/// Reads a sheet. Returns its records and its invalid lines.
+/// The reason that is reported for a column that is not imported.
+pub(crate) const UNUSED_COLUMN_REASON: &str = "this column is not imported; --column maps it to a field";
+/// The warning for another product's export without a status column.
+pub(crate) const MISSING_STATUS_WARNING: &str =
+    "the list has no status column, so closed accounts are imported as active; export it with the status";
+
+/// Reads a sheet. Returns its records, its invalid lines and the report on its columns.
 ///
 /// # Errors
-/// When the file cannot be read, or has a column that cannot be imported. No column is ignored silently.
-pub(crate) fn read(mut reader: impl Read) -> io::Result<(Vec<RecordLine>, Vec<InvalidLine>)> {
-    let mut bytes = Zeroizing::new(Vec::new());
-    reader.read_to_end(&mut bytes)?;
+/// When the sheet as a whole cannot be imported.
+pub(crate) fn read(bytes: &[u8], mappings: &[ColumnMapping]) -> io::Result<(Vec<RecordLine>, Vec<InvalidLine>, SheetReport)> {
     let mut lines = Vec::new();
     let mut invalid_lines = Vec::new();
-    let result = sheet::read(&bytes, |number, row| match row {
+    let result = sheet::read(bytes, mappings, |number, row| match row {
         Ok(user) => lines.extend(to_records(number, user)),
         Err(reason) => invalid_lines.push(InvalidLine { number, reason: reason.to_string() }),
     });
-    result.map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error.to_string()))?;
-    Ok((lines, invalid_lines))
+    let report = result.map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error.to_string()))?;
+    Ok((lines, invalid_lines, report))
 }
 
 /// Converts a row to a user record, and a membership record for each group.
@@ -44,7 +48,7 @@ mod tests {
     use super::*;
 
     fn read_records(text: &str) -> Vec<(usize, RecordKind, String)> {
-        let (lines, invalid_lines) = read(text.as_bytes()).unwrap();
+        let (lines, invalid_lines, _) = read(text.as_bytes(), &[]).unwrap();
         assert_eq!(invalid_lines, []);
         lines.iter().map(|line| (line.number, line.kind, Value::Object(line.record()).to_string())).collect()
     }
@@ -76,7 +80,7 @@ mod tests {
         let text = "user_name,affiliation,password,title\neva, \"Laboratory, Bonn\", nine blue herons\n";
         let eva = r#"{"user_name":"eva","affiliation":"Laboratory, Bonn","password":"nine blue herons"}"#;
         assert_eq!(read_records(text), [(2, RecordKind::User, eva.to_owned())]);
-        let (lines, invalid_lines) = read("user_name,title,password\neva,Dr. \"A, B\",s3cret\n".as_bytes()).unwrap();
+        let (lines, invalid_lines, _) = read("user_name,title,password\neva,Dr. \"A, B\",s3cret\n".as_bytes(), &[]).unwrap();
         assert!(
             lines.is_empty()
                 && invalid_lines[0].reason.contains("quotation mark")
@@ -126,7 +130,7 @@ mod tests {
     #[test]
     fn sheet_data_is_never_dropped_silently() {
         for (text, expected_error) in [
-            ("user_name,shoe size\na,44\n", "has the unknown column \"shoe size\""),
+            ("user_name,locked out\na,1\n", "has the unknown column \"locked out\""),
             ("login,user name\na,b\n", "two columns for the same"),
             ("given,family\na,b\n", "no column user_name"),
             ("login,Gr\u{fffd}\u{fffd}e\na,b\n", "is not UTF-8"),
@@ -136,11 +140,11 @@ mod tests {
             // The third user's name is also a valid column heading.
             ("alice\nbob\nlogin\n", "does not begin with the names of its columns"),
         ] {
-            let error = read(text.as_bytes()).map(|_| ()).unwrap_err().to_string();
+            let error = read(text.as_bytes(), &[]).map(|_| ()).unwrap_err().to_string();
             assert!(error.contains(expected_error) && !error.contains("s3cret"), "{text}: {error}");
         }
-        let (lines, invalid_lines) =
-            read(&b"user_name,active\na,maybe\n,yes\nb,no,s3cret\nZo\xeb,yes\nc,no\n"[..]).unwrap();
+        let (lines, invalid_lines, _) =
+            read(b"user_name,active\na,maybe\n,yes\nb,no,s3cret\nZo\xeb,yes\nc,no\n", &[]).unwrap();
         assert_eq!(lines.iter().map(|line| line.number).collect::<Vec<_>>(), [6]);
         assert_eq!(invalid_lines.iter().map(|line| line.number).collect::<Vec<_>>(), [2, 3, 4, 5]);
         assert!(invalid_lines.iter().all(|line| !line.reason.contains("s3cret")), "{invalid_lines:?}");

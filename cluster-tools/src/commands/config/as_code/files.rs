@@ -11,6 +11,7 @@ use yaml_serde::Value as Yaml;
 use zeroize::Zeroizing;
 
 use super::view::format_item_name;
+use crate::commands::config::yaml_limits;
 use crate::error::CliError;
 use crate::input;
 
@@ -59,6 +60,7 @@ fn read_document(path: &Path) -> Result<ItemFields, CliError> {
     let bytes = File::open(path).and_then(|file| woad_text_file::read(file, MAX_BYTES));
     let bytes = bytes.map_err(|source| CliError::File { path: path.to_owned(), source })?;
     let text = woad_text_file::decode_utf8(&bytes).map_err(|error| invalid(error.to_string()))?;
+    yaml_limits::check(text).map_err(|error| invalid(error.to_string()))?;
     let mut yaml: Yaml = yaml_serde::from_str(text).map_err(|error| invalid(error.to_string()))?;
     yaml.apply_merge().map_err(|error| invalid(error.to_string()))?;
     match yaml_to_json(yaml).map_err(invalid)? {

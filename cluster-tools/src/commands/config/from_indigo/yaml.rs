@@ -5,6 +5,8 @@ use base64::engine::general_purpose::STANDARD;
 use serde::Deserialize as _;
 use yaml_serde::{Deserializer, Mapping, Value};
 
+use crate::commands::config::yaml_limits::{self, YamlLimitError};
+
 /// An entry found in a YAML file.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum YamlEntry {
@@ -25,6 +27,8 @@ pub(super) enum YamlFileError {
     InvalidLine(usize),
     #[error("contains neither variables (NAME=value) nor settings in YAML")]
     UnrecognisedFormat,
+    #[error(transparent)]
+    TooLarge(YamlLimitError),
 }
 
 /// Parses all entries of a file, which may contain several documents.
@@ -37,6 +41,10 @@ pub(super) fn parse(text: &str) -> Result<Vec<YamlEntry>, YamlFileError> {
             .location()
             .map_or(YamlFileError::UnrecognisedFormat, |position| YamlFileError::InvalidLine(position.line()))
     };
+    yaml_limits::check(text).map_err(|error| match error {
+        YamlLimitError::Syntax { line, .. } => YamlFileError::InvalidLine(line),
+        _ => YamlFileError::TooLarge(error),
+    })?;
     let mut entries = Vec::new();
     for document in Deserializer::from_str(text) {
         let mut document = Value::deserialize(document).map_err(to_error)?;

@@ -24,7 +24,7 @@ use zeroize::Zeroizing;
 
 use apply::{ImportMode, RowOutcome, apply_row};
 use form::{FILE_FIELD, MAX_BYTES, MAX_USERS, TEXT_FIELD};
-use parse::ListRow;
+use parse::UserList;
 
 /// The time after which an import pauses, because browsers and proxies wait for only a minute.
 const TIME_LIMIT: Duration = Duration::from_secs(20);
@@ -51,15 +51,15 @@ pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Respo
     let file = upload.map(|(_, content)| content.to_vec()).or_else(|| preview::submitted_list(request.form()));
     // Browsers submit each line break as two bytes, of which only one counts towards the limit.
     let pasted = &Zeroizing::new(request.form().get(TEXT_FIELD).unwrap_or_default().replace("\r\n", "\n"));
-    let (list, rows) = match read_list(&request, file.as_deref(), pasted) {
+    let (list, users) = match read_list(&request, file.as_deref(), pasted) {
         Ok(parsed) => parsed,
         Err(message) => return form::render(&request, pasted, FormErrors::single(field, message)).await,
     };
     match request.form().get(ACTION_FIELD) {
         Some("edit") => form::render(&request, &list, FormErrors::empty()).await,
         // A form that is only displayed again has no valid CSRF token.
-        Some("import") if !request.is_redisplay() => import(&request, &list, &rows).await,
-        _ => preview::render(&request, &list, &rows, Vec::new()).await,
+        Some("import") if !request.is_redisplay() => import(&request, &list, &users).await,
+        _ => preview::render(&request, &list, &users, Vec::new()).await,
     }
 }
 
@@ -68,7 +68,7 @@ fn read_list(
     request: &AuthenticatedRequest,
     file: Option<&[u8]>,
     pasted: &str,
-) -> Result<(Zeroizing<String>, Vec<ListRow>), String> {
+) -> Result<(Zeroizing<String>, UserList), String> {
     let lang = request.lang();
     let bytes = match (file, pasted.trim()) {
         (None, "") => return Err(lang.text("import-empty")),
@@ -84,17 +84,18 @@ fn read_list(
     if list.len() > MAX_BYTES {
         return Err(too_large());
     }
-    let mut rows = parse::parse_list(lang, &list, form::date_order(request.form()))?;
-    parse::reject_duplicates(lang, &mut rows, request.page.call.realm.row.email_unique);
-    match rows.len() {
+    let mut users = parse::parse_list(lang, &list, form::date_order(request.form()))?;
+    parse::reject_duplicates(lang, &mut users.rows, request.page.call.realm.row.email_unique);
+    match users.rows.len() {
         0 => Err(lang.text("import-empty")),
-        1..=MAX_USERS => Ok((list, rows)),
+        1..=MAX_USERS => Ok((list, users)),
         _ => Err(too_large()),
     }
 }
 
 /// Imports the rows in order. If some are skipped or the time runs out, the preview shows what remains.
-async fn import(request: &AuthenticatedRequest, list: &str, rows: &[ListRow]) -> Result<Response, PageError> {
+async fn import(request: &AuthenticatedRequest, list: &str, users: &UserList) -> Result<Response, PageError> {
+    let rows = &users.rows;
     let lang = request.lang();
     let mode = if request.form().has(preview::EMAIL_FIELD) { ImportMode::ImportAndEmail } else { ImportMode::Import };
     let started = Instant::now();
@@ -119,5 +120,5 @@ async fn import(request: &AuthenticatedRequest, list: &str, rows: &[ListRow]) ->
         return request.redirect_with_outcome("/people?sort=newest", FlashMessage::success(report.join(" "))).await;
     }
     report.push(lang.text(if outcomes.len() < rows.len() { "import-paused" } else { "import-incomplete" }));
-    preview::render(request, list, rows, report).await
+    preview::render(request, list, users, report).await
 }

@@ -6,7 +6,7 @@ use serde_json::Value;
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 use woad_identity::text::{fold, to_single_line, trim};
-use woad_identity::users::user::{Email, NameParts, UserPatch};
+use woad_identity::users::user::{Email, EnterpriseAttributes, NameParts, Phone, UserPatch};
 use woad_ui::expiry_date::parse_end_of_day;
 use woad_ui::i18n::Lang;
 use woad_user_list::date::{self, DateOrder};
@@ -44,15 +44,22 @@ pub(super) struct ListRow {
     pub(super) user: Result<ListedUser, String>,
 }
 
+/// A parsed list.
+pub(super) struct UserList {
+    pub(super) rows: Vec<ListRow>,
+    /// The warnings about its columns.
+    pub(super) warnings: Vec<String>,
+}
+
 /// Shortens a cell for display.
 pub(super) fn shorten(cell: &str) -> String {
     to_single_line(cell, MAX_CELL_CHARS)
 }
 
 /// Parses a list. The error is a message about the list as a whole.
-pub(super) fn parse_list(lang: Lang, text: &str, order: Option<DateOrder>) -> Result<Vec<ListRow>, String> {
+pub(super) fn parse_list(lang: Lang, text: &str, order: Option<DateOrder>) -> Result<UserList, String> {
     let mut cells = Vec::new();
-    sheet::read(text.as_bytes(), |line, row| cells.push((line, row)))
+    let report = sheet::read(text.as_bytes(), &[], |line, row| cells.push((line, row)))
         .map_err(|error| describe_sheet_error(lang, &error))?;
     let mut rows = Vec::with_capacity(cells.len());
     for (line, row) in cells {
@@ -66,7 +73,10 @@ pub(super) fn parse_list(lang: Lang, text: &str, order: Option<DateOrder>) -> Re
             Err(error) => ListRow { line, label: String::new(), user: Err(describe_row_error(lang, error)) },
         });
     }
-    Ok(rows)
+    let unused: Vec<_> = report.unused_columns.iter().map(|column| shorten(&column.heading)).collect();
+    let unused = (!unused.is_empty()).then(|| lang.with("import-unused-columns", "columns", unused.join(", ")));
+    let no_status = report.lacks_status.then(|| lang.text("import-no-status"));
+    Ok(UserList { rows, warnings: no_status.into_iter().chain(unused).collect() })
 }
 
 /// Invalidates the rows that repeat an earlier row's user name or, if addresses must be unique, its email address.
@@ -104,13 +114,24 @@ fn to_listed_user(lang: Lang, user: SheetUser, order: Option<DateOrder>) -> Resu
             ..Email::default()
         })
     });
+    let phones = (0..usize::MAX).map_while(|index| {
+        Some(Phone { value: text(&format!("/phones/{index}/value"))?, kind: text(&format!("/phones/{index}/kind"))?, ..Phone::default() })
+    });
+    let enterprise = record.get("enterprise").map(|_| EnterpriseAttributes {
+        department: text("/enterprise/department").unwrap_or_default(),
+        employee_number: text("/enterprise/employee_number").unwrap_or_default(),
+        ..EnterpriseAttributes::default()
+    });
+    let middle = text("/name/middle").unwrap_or_default();
     let birthdate = text("/birthdate").map(|cell| date::normalise(&cell, order).map_err(|_| invalid_date(&cell)));
     let fields = UserPatch {
         user_name: Some(user.user_name.clone()),
         active: record.get("active").and_then(Value::as_bool),
-        name: full_name.is_some().then(|| NameParts { given, family, ..NameParts::default() }),
+        name: record.get("name").map(|_| NameParts { given, family, middle, ..NameParts::default() }),
         display_name: text("/display_name").or(full_name),
         emails: Some(emails.collect()),
+        phones: Some(phones.collect()),
+        enterprise,
         affiliation: text("/affiliation"),
         external_id: text("/external_id"),
         title: text("/title"),
@@ -144,7 +165,8 @@ fn describe_row_error(lang: Lang, error: RowError) -> String {
         RowError::StrayQuote(cell) => lang.with("import-stray-quote", "cell", cell),
         RowError::NotUtf8 => lang.text("import-encoding"),
         RowError::TooManyCells(_) => lang.text("import-too-many-cells"),
-        RowError::InvalidActive => lang.text("import-invalid-active"),
+        RowError::InvalidStatus(cell) => lang.with("import-invalid-status", "cell", cell),
+        RowError::HashedPassword => lang.with("import-operator-column", "column", "password"),
         RowError::MissingUserName => lang.text("import-no-user-name"),
     }
 }
@@ -154,8 +176,9 @@ fn describe_sheet_error(lang: Lang, error: &SheetError) -> String {
         SheetError::Workbook => lang.text("import-workbook"),
         SheetError::NotUtf8 => lang.text("import-encoding"),
         SheetError::InvalidFirstLine(error) => describe_row_error(lang, *error),
-        SheetError::MissingHeader { .. } | SheetError::MissingUserNameColumn => lang.text("import-no-header"),
-        SheetError::UnknownColumn { heading, .. } => lang.with("import-unknown-column", "column", shorten(heading)),
+        SheetError::MissingHeader { .. } | SheetError::MissingUserNameColumn | SheetError::MappedColumnNotFound(_) => lang.text("import-no-header"),
+        SheetError::TooManyColumns | SheetError::LineTooLong(_) => lang.text("import-too-wide"),
+        SheetError::UnknownStatusColumn(heading) => lang.with("import-unknown-status-column", "column", shorten(heading)),
         SheetError::DuplicateColumn(heading) => lang.with("import-duplicate-column", "column", shorten(heading)),
     }
 }

@@ -17,7 +17,7 @@ use woad_ui::{page, time_format};
 
 use super::apply::{ImportMode, RowOutcome, apply_row};
 use super::form::DATES_FIELD;
-use super::parse::{ListRow, shorten};
+use super::parse::{ListRow, UserList, shorten};
 use crate::users::status::StatusBadge;
 
 /// The checkbox that sends password links.
@@ -37,6 +37,8 @@ struct PreviewPage {
     dates: String,
     /// The result of the import that has just run; empty before an import.
     report: Vec<String>,
+    /// The warnings about the list's columns.
+    warnings: Vec<String>,
     /// The label and number of each kind of outcome.
     totals: [(String, usize); 4],
     rows: Vec<PreviewRow>,
@@ -109,11 +111,12 @@ impl PreviewRow {
 pub(super) async fn render(
     request: &AuthenticatedRequest,
     list: &str,
-    rows: &[ListRow],
+    users: &UserList,
     report: Vec<String>,
 ) -> Result<Response, PageError> {
     let lang = request.lang();
     let form = request.form();
+    let rows = &users.rows;
     let mut outcomes = Vec::with_capacity(rows.len());
     for chunk in rows.chunks(CONCURRENCY) {
         outcomes.extend(try_join_all(chunk.iter().map(|row| apply_row(request, row, ImportMode::Preview))).await?);
@@ -141,6 +144,7 @@ pub(super) async fn render(
         encoded_list: BASE64_URL_SAFE_NO_PAD.encode(list),
         dates: shorten(form.get(DATES_FIELD).unwrap_or_default()),
         report,
+        warnings: users.warnings.clone(),
         totals: totals.map(|(key, count)| (lang.text(key), count)),
         rows: shown.map(|(row, outcome)| PreviewRow::new(lang, row, outcome)).collect(),
         previous_page: page_index.checked_sub(1),

@@ -72,11 +72,11 @@ async fn preview_explains_each_row_and_import_does_exactly_that() {
 async fn every_column_of_an_uploaded_file_is_stored() {
     let fixture = fixture_with_atlas();
     let ada = fixture.browser("ada");
-    let header = "user_name;given;family;display_name;email;groups;group_ends;affiliation;external_id;end_time;title;\
-        website;gender;birthdate;active";
+    let header = "user_name;given;middle;family;display_name;email;groups;group_ends;affiliation;department;\
+        employee_number;phone;mobile;external_id;end_time;title;website;gender;birthdate;active;suspended";
     assert!(header.split(';').eq(sheet::column_names().filter(|name| !OPERATOR_COLUMNS.contains(name))));
-    let row = "zoe;Zoë;Vogt;Zo;z@lab.example,v@lab.example;atlas;2039-12-31;Lab;e1;2040-01-01 00:00;Dr;\
-        https://lab.example/z;female;14.3.1990;no";
+    let row = "zoe;Zoë;M;Vogt;Zo;z@lab.example,v@lab.example;atlas;2039-12-31;Lab;Optics;42;1;2;e1;2040-01-01 00:00;\
+        Dr;https://lab.example/z;female;14.3.1990;no;no";
     let csrf = ada.get(PATH).await.field_value("csrf");
     let body = format!(
         "--b\r\nContent-Disposition: form-data; name=\"csrf\"\r\n\r\n{csrf}\r\n\
@@ -88,6 +88,9 @@ async fn every_column_of_an_uploaded_file_is_stored() {
     assert!(follow_redirect(&ada, &confirm(&ada, &preview).await).await.contains_text("1 user was imported."));
     let stored = fixture.read_as_system(|reader| reader.user_by_name("zoe")).unwrap();
     let zoe = stored.row;
+    let enterprise = zoe.enterprise.as_ref().unwrap();
+    let parts = [&zoe.name.as_ref().unwrap().middle, &enterprise.department, &enterprise.employee_number];
+    assert!(parts.into_iter().chain(zoe.phones.iter().map(|phone| &phone.value)).eq(["M", "Optics", "42", "1", "2"]));
     assert_eq!(
         (zoe.status().unwrap(), zoe.end_time_ms, zoe.emails.len()),
         (UserStatus::Suspended, 2_208_988_800_000, 2)
@@ -115,6 +118,18 @@ async fn windows_list_is_decoded_and_password_links_are_sent_on_request() {
 }
 
 #[tokio::test]
+async fn export_of_another_product_is_previewed_with_its_unused_columns() {
+    let fixture = ConsoleFixture::new();
+    let ada = fixture.browser("ada");
+    let preview = paste(&ada, "userPrincipalName,id,city,accountEnabled\nzoe@lab.example,7,Bern,False").await;
+    assert!(preview.contains_text("These columns will not be imported: city."), "{}", preview.text);
+    confirm(&ada, &preview).await;
+    let zoe = find_user(&fixture, "zoe@lab.example").unwrap();
+    assert_eq!((zoe.status(), zoe.external_id.as_str()), (UserStatus::Suspended, "7"));
+    assert!(paste(&ada, "SamAccountName\nkai").await.contains_text("no status column"));
+}
+
+#[tokio::test]
 async fn unreadable_lists_are_rejected_as_a_whole() {
     let fixture = ConsoleFixture::new();
     let ada = fixture.browser("ada");
@@ -122,7 +137,7 @@ async fn unreadable_lists_are_rejected_as_a_whole() {
         (" ", "at least one user"),
         ("user_name\n", "at least one user"),
         ("zoe,z@lab.example", "must name the columns"),
-        ("user_name,shoe size\nzoe,39", "“shoe size” is not supported"),
+        ("user_name,locked out\nzoe,yes", "“locked out” may state which accounts are closed"),
         ("user_name,password\nzoe,x", "“password” can't be imported here"),
         (&format!("user_name{}", "\nzoe".repeat(MAX_USERS + 1)), "exceeds 500 users or 32 KiB"),
         (&"x".repeat(MAX_BYTES + 1), "exceeds 500 users or 32 KiB"),

@@ -1,106 +1,55 @@
-//! Imports users with their password hashes, and groups, from LDIF (RFC 2849) as written by `slapcat`, `ldapsearch` and
-//! `ldifde`.
+//! Imports users with their password hashes, and groups, from LDIF as written by `slapcat`, `ldapsearch` and `ldifde`.
+
+mod entry;
+mod unused;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use base64::Engine as _;
-use base64::prelude::BASE64_STANDARD;
 use serde_json::json;
 use woad_admin_api::import::{ImportRecordKind, ImportedGroup, ImportedUser};
 use woad_admin_api::user::SshKey;
 
-use super::super::ImportPlan;
-use super::super::plan::{RowRef, is_uuid, non_empty_secret};
+use crate::import::plan::{RowRef, is_uuid, non_empty_secret};
+use crate::import::{ImportPlan, RowVerdict};
 use crate::units::DAY_MS;
+pub(super) use entry::is_ldif;
+use entry::{LdifEntry, LdifError};
+use unused::{GROUP_ATTRIBUTES, USER_ATTRIBUTES, UnusedAttributes};
 
 const USER_CLASSES: [&str; 4] = ["person", "inetorgperson", "posixaccount", "user"];
 const GROUP_CLASSES: [&str; 4] = ["groupofnames", "groupofuniquenames", "posixgroup", "group"];
 /// Milliseconds from 1601, the epoch of Active Directory, to 1970.
 const WINDOWS_EPOCH_MS: u64 = 11_644_473_600_000;
 
-/// An LDIF entry, with its values by lowercase attribute name.
-#[derive(Default)]
-struct LdifEntry {
-    line: usize,
-    values: BTreeMap<String, Vec<String>>,
-    error: Option<&'static str>,
-}
+/// The attributes that list a group's members.
+const MEMBER_ATTRIBUTES: [&str; 3] = ["member", "uniquemember", "memberuid"];
+/// The classes of entries that only hold other entries.
+const CONTAINER_CLASSES: [&str; 8] =
+    ["organizationalunit", "organization", "dcobject", "domain", "container", "nscontainer", "country", "locality"];
 
 impl LdifEntry {
-    fn all_values(&self, name: &str) -> &[String] {
-        self.values.get(name).map_or(&[], Vec::as_slice)
-    }
-
-    /// Returns the first value of the first of these attributes that the entry has.
-    fn first_value(&self, names: &[&str]) -> &str {
-        names.iter().find_map(|name| self.all_values(name).first()).map_or("", String::as_str)
-    }
-
     fn has_object_class(&self, classes: &[&str]) -> bool {
-        self.all_values("objectclass").iter().any(|class| classes.contains(&class.to_lowercase().as_str()))
+        self.all_values("objectclass").iter().any(|class| classes.contains(&class.trim().to_lowercase().as_str()))
     }
 
     fn user_name(&self) -> &str {
         self.first_value(&["uid", "samaccountname"])
     }
 
+    /// Returns whether this is a user. Its class may be derived from a known one, or missing from the search.
     fn is_user(&self) -> bool {
-        self.has_object_class(&USER_CLASSES) && !self.has_object_class(&["computer"])
+        let has_user_attributes = self.has("sn") && !self.user_name().is_empty();
+        (has_user_attributes || self.has_object_class(&USER_CLASSES)) && !self.has_object_class(&["computer"])
+    }
+
+    fn is_group(&self) -> bool {
+        self.has_object_class(&GROUP_CLASSES) || (self.has("cn") && MEMBER_ATTRIBUTES.iter().any(|name| self.has(name)))
     }
 
     fn user_key(&self) -> String {
         let id = Some(self.first_value(&["entryuuid"])).filter(|id| is_uuid(id));
         id.map_or_else(|| format!("person:name:{}", self.user_name().to_lowercase()), |id| format!("person:{id}"))
     }
-
-    fn add_line(&mut self, line: &str) {
-        let Some((name, value)) = line.split_once(':') else {
-            self.error = Some("one of its lines has no colon");
-            return;
-        };
-        let value = match value.strip_prefix(':').map(|encoded| BASE64_STANDARD.decode(encoded.trim())) {
-            Some(Ok(bytes)) => String::from_utf8_lossy(&bytes).into_owned(),
-            None if !value.starts_with('<') => value.trim_start().to_owned(),
-            _ => {
-                self.error = Some("one of its values is invalid base64, or refers to another file");
-                return;
-            }
-        };
-        if name.to_lowercase().contains(";range=") || (name == "changetype" && value != "add") {
-            self.error = Some("it is a change record, or only part of an entry");
-        }
-        self.values.entry(name.to_lowercase()).or_default().push(value);
-    }
-}
-
-/// Returns whether a text starts like LDIF.
-pub(super) fn is_ldif(text: &str) -> bool {
-    let first = text
-        .lines()
-        .find(|line| !line.trim().is_empty() && !line.starts_with(['#', ' ']))
-        .unwrap_or_default()
-        .to_lowercase();
-    first.starts_with("dn:") || first.starts_with("version:")
-}
-
-fn parse_entries(text: &str) -> Vec<LdifEntry> {
-    // A line that starts with a space continues the previous line.
-    let mut lines: Vec<(usize, String)> = Vec::new();
-    for (number, line) in (1..).zip(text.lines()) {
-        match (line.strip_prefix(' '), lines.last_mut().filter(|(_, last)| !last.is_empty())) {
-            (Some(extra), Some((_, last))) => last.push_str(extra),
-            _ => lines.push((number, line.trim_start().to_owned())),
-        }
-    }
-    let parse_entry = |lines: &[(usize, String)]| {
-        let mut entry = LdifEntry::default();
-        for (number, line) in lines.iter().filter(|(_, line)| !line.starts_with('#')) {
-            entry.add_line(line);
-            entry.line = if entry.line == 0 && entry.values.contains_key("dn") { *number } else { entry.line };
-        }
-        entry
-    };
-    lines.split(|(_, line)| line.is_empty()).map(parse_entry).filter(|entry| entry.line != 0).collect()
 }
 
 fn add_user(plan: &mut ImportPlan, row_ref: RowRef<'_>, entry: &LdifEntry) {
@@ -122,10 +71,15 @@ fn add_user(plan: &mut ImportPlan, row_ref: RowRef<'_>, entry: &LdifEntry) {
         .enumerate()
         .map(|(position, value)| json!({ "value": value, "primary": position == 0 }))
         .collect();
+    let phones: Vec<_> = [("telephonenumber", ""), ("mobile", "mobile")]
+        .into_iter()
+        .flat_map(|(name, kind)| entry.all_values(name).iter().map(move |value| json!({ "value": value, "kind": kind })))
+        .collect();
     let fields = json!({
         "id": id, "user_name": entry.user_name(), "active": !is_locked, "end_time_ms": end.map(|end| end.max(1)), "emails": emails,
         "name": { "given": entry.first_value(&["givenname"]), "family": entry.first_value(&["sn"]) }, "display_name": entry.first_value(&["displayname", "cn"]),
-        "phones": [{ "value": entry.first_value(&["telephonenumber"]) }], "title": entry.first_value(&["title"]), "affiliation": entry.first_value(&["o", "company"]),
+        "enterprise": { "employee_number": entry.first_value(&["employeenumber", "employeeid"]), "department": entry.first_value(&["department"]) },
+        "phones": phones, "title": entry.first_value(&["title"]), "affiliation": entry.first_value(&["o", "company"]),
         "preferred_language": entry.first_value(&["preferredlanguage"]), "password": (!is_hash).then_some(password),
     });
     let same_as = Some(id.map_or_else(|| format!("name:{}", entry.user_name()), str::to_owned));
@@ -151,12 +105,13 @@ fn normalise_dn(dn: &str) -> String {
     dn.split(',').map(|part| part.trim().to_lowercase()).collect::<Vec<_>>().join(",")
 }
 
-/// Adds a group with its members, including the members of nested groups.
+/// Adds a group with its members, including the members of nested groups and the users whose primary group it is.
 fn add_group(
     plan: &mut ImportPlan,
     (position, name): RowRef<'_>,
     entry: &LdifEntry,
     entries_by_name: &BTreeMap<String, &LdifEntry>,
+    users_by_gid: &BTreeMap<&str, Vec<&LdifEntry>>,
 ) {
     let key = format!("group:name:{}", name.to_lowercase());
     let group = ImportedGroup {
@@ -169,7 +124,10 @@ fn add_group(
     let mut pending = Vec::from_iter((!is_repeated).then_some(entry));
     let mut visited = BTreeSet::from([entry.line]);
     while let Some(current) = pending.pop() {
-        for member in ["member", "uniquemember", "memberuid"]
+        for user in users_by_gid.get(current.first_value(&["gidnumber"]).trim()).into_iter().flatten() {
+            plan.add_membership((position, &format!("{name}: {}", user.user_name())), &user.user_key(), &key);
+        }
+        for member in MEMBER_ATTRIBUTES
             .iter()
             .flat_map(|name| current.all_values(name))
             .filter(|member| !member.is_empty())
@@ -186,15 +144,29 @@ fn add_group(
     }
 }
 
-pub(super) fn add_to_plan(plan: &mut ImportPlan, text: &str) {
-    let entries = parse_entries(text);
+/// Adds the users and groups of a file, and reports everything else.
+///
+/// # Errors
+/// When the file shows that it is incomplete.
+pub(super) fn add_to_plan(plan: &mut ImportPlan, text: &str) -> Result<(), LdifError> {
+    let entries = entry::parse(text)?;
+    if !text.trim_end_matches(' ').ends_with('\n') {
+        let reason = "has no line end, so the file may be truncated: check its last entry";
+        plan.report_row(RowVerdict::Urgent, ("the last line", ""), reason);
+    }
     let mut entries_by_name = BTreeMap::new();
+    let mut users_by_gid: BTreeMap<&str, Vec<&LdifEntry>> = BTreeMap::new();
     for entry in &entries {
         entries_by_name.insert(normalise_dn(entry.first_value(&["dn"])), entry);
         // `memberUid` refers to users by user name.
         entries_by_name.entry(normalise_dn(entry.user_name())).or_insert(entry);
+        let gid = entry.first_value(&["gidnumber"]).trim();
+        if entry.is_user() && !gid.is_empty() {
+            users_by_gid.entry(gid).or_default().push(entry);
+        }
     }
-    let mut skipped = 0;
+    let mut unused = UnusedAttributes::default();
+    let mut containers = 0;
     for entry in &entries {
         let position = format!("line {}", entry.line);
         let dn = entry.first_value(&["dn"]);
@@ -203,12 +175,32 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, text: &str) {
             None if entry.is_user() && entry.user_name().is_empty() => {
                 plan.reject((&position, dn), "it has neither uid nor sAMAccountName");
             }
-            None if entry.is_user() => add_user(plan, (&position, entry.user_name()), entry),
-            None if entry.has_object_class(&GROUP_CLASSES) => {
-                add_group(plan, (&position, entry.first_value(&["cn"])), entry, &entries_by_name);
+            None if entry.is_user() => {
+                add_user(plan, (&position, entry.user_name()), entry);
+                unused.add(entry, &USER_ATTRIBUTES);
             }
-            None => skipped += 1,
+            None if entry.is_group() => {
+                add_group(plan, (&position, entry.first_value(&["cn"])), entry, &entries_by_name, &users_by_gid);
+                unused.add(entry, &GROUP_ATTRIBUTES);
+            }
+            None if entry.has("ref") => {
+                let reason = "it refers to another directory, whose entries are not in the file";
+                plan.report_row(RowVerdict::LeftBehind, (&position, entry.first_value(&["ref"])), reason);
+            }
+            None if entry.has_object_class(&CONTAINER_CLASSES) => containers += 1,
+            None if (entry.has("uid") || entry.has("sn")) && !entry.has_object_class(&["computer"]) => {
+                plan.reject((&position, dn), "it may be a user, but has neither a user's class nor both uid and sn");
+            }
+            None => plan.report_row(RowVerdict::LeftBehind, (&position, dn), "it is neither a user nor a group"),
         }
     }
-    plan.skip_rows("entries", skipped, "neither users nor groups");
+    plan.skip_rows("entries", containers, "containers, such as organisational units");
+    for group in entries.iter().filter(|entry| !entry.is_user() && entry.is_group()) {
+        users_by_gid.remove(group.first_value(&["gidnumber"]).trim());
+    }
+    for (gid, users) in users_by_gid {
+        plan.skip_rows(&format!("gidNumber {gid}"), users.len(), "this primary group is not in the file");
+    }
+    unused.report(plan);
+    Ok(())
 }

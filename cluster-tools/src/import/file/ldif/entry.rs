@@ -1,0 +1,156 @@
+//! Parses LDIF (RFC 2849), including the search results that `ldapsearch` writes between the entries.
+
+use std::collections::BTreeMap;
+
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
+
+/// The comment with which `ldapsearch` begins a file that it ends with the result of the search.
+const EXTENDED_HEADER: &str = "# extended LDIF";
+/// The names in blocks that are not entries: the version, a search result, and a referral.
+const METADATA_NAMES: [&str; 3] = ["version", "result", "ref"];
+
+/// The reason why a whole file is rejected. Importing the rest could leave out users, or the lock of an account.
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum LdifError {
+    #[error(
+        "is incomplete: the search ended with the LDAP result code {0} (3 and 4 are the server's time and size limits); \
+         search with -E pr=500/noprompt as a user without limits, or use slapcat"
+    )]
+    FailedSearch(u32),
+    #[error(
+        "is truncated: it does not end with the result of the search; if you removed that yourself, also remove the \
+         line \"{EXTENDED_HEADER}\""
+    )]
+    MissingResult,
+    #[error("is incomplete: the last page of the search is missing; search with -E pr=500/noprompt")]
+    MissingPage,
+    #[error("line {0} belongs to no entry; if it is an error message of the search, the file is incomplete")]
+    StrayLine(usize),
+}
+
+/// An LDIF entry, with its values by lowercase attribute name.
+#[derive(Default)]
+pub(super) struct LdifEntry {
+    /// The number of its first line.
+    pub(super) line: usize,
+    pub(super) values: BTreeMap<String, Vec<String>>,
+    pub(super) error: Option<&'static str>,
+}
+
+impl LdifEntry {
+    pub(super) fn has(&self, name: &str) -> bool {
+        self.values.contains_key(name)
+    }
+
+    pub(super) fn all_values(&self, name: &str) -> &[String] {
+        self.values.get(name).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the first value of the first of these attributes that the entry has.
+    pub(super) fn first_value(&self, names: &[&str]) -> &str {
+        names.iter().find_map(|name| self.all_values(name).first()).map_or("", String::as_str)
+    }
+
+    fn add_line(&mut self, line: &str) {
+        let Some((name, value)) = line.split_once(':') else {
+            self.error = Some("one of its lines has no colon");
+            return;
+        };
+        let value = match value.strip_prefix(':').map(|encoded| BASE64_STANDARD.decode(encoded.trim())) {
+            Some(Ok(bytes)) => String::from_utf8_lossy(&bytes).into_owned(),
+            None if !value.starts_with('<') => value.trim_start().to_owned(),
+            _ => {
+                self.error = Some("one of its values is invalid base64, or refers to another file");
+                return;
+            }
+        };
+        if name.to_lowercase().contains(";range=") || (name == "changetype" && value != "add") {
+            self.error = Some("it is a change record, or only part of an entry");
+        }
+        self.values.entry(name.to_lowercase()).or_default().push(value);
+    }
+}
+
+/// Returns whether a text starts like LDIF.
+pub(crate) fn is_ldif(text: &str) -> bool {
+    let first = text
+        .lines()
+        .find(|line| !line.trim().is_empty() && !line.starts_with(['#', ' ']))
+        .unwrap_or_default()
+        .to_lowercase();
+    // Entra ID's CSV template begins with `version:v1.0`.
+    let is_version = first.strip_prefix("version:").is_some_and(|version| version.trim().parse::<u32>().is_ok());
+    is_version || ["dn:", "search:", "ref:"].iter().any(|name| first.starts_with(name))
+}
+
+fn parse_blocks(text: &str) -> Vec<LdifEntry> {
+    // A line that starts with a space continues the previous line.
+    let mut lines: Vec<(usize, String)> = Vec::new();
+    for (number, line) in (1..).zip(text.lines()) {
+        match (line.strip_prefix(' '), lines.last_mut().filter(|(_, last)| !last.is_empty())) {
+            (Some(extra), Some((_, last))) => last.push_str(extra),
+            _ => lines.push((number, line.trim_start().to_owned())),
+        }
+    }
+    let parse_entry = |lines: &[(usize, String)]| {
+        let mut entry = LdifEntry::default();
+        for (number, line) in lines.iter().filter(|(_, line)| !line.starts_with('#')) {
+            entry.add_line(line);
+            entry.line = if entry.line == 0 { *number } else { entry.line };
+        }
+        entry
+    };
+    lines.split(|(_, line)| line.is_empty()).map(parse_entry).filter(|entry| entry.line != 0).collect()
+}
+
+/// Parses the entries and the referrals of a file.
+///
+/// # Errors
+/// When the file shows that it is incomplete.
+pub(super) fn parse(text: &str) -> Result<Vec<LdifEntry>, LdifError> {
+    let mut blocks = parse_blocks(text);
+    for block in blocks.iter().filter(|block| !block.has("dn")) {
+        let code = block.first_value(&["result"]).split(' ').next().and_then(|code| code.parse().ok());
+        if let Some(code) = code.filter(|code| *code != 0) {
+            return Err(LdifError::FailedSearch(code));
+        }
+        if block.error.is_some() || !METADATA_NAMES.iter().any(|name| block.has(name)) {
+            return Err(LdifError::StrayLine(block.line));
+        }
+    }
+    let result = blocks.last().filter(|block| !block.has("dn") && block.has("result"));
+    if result.is_none() && text.trim_start().starts_with(EXTENDED_HEADER) {
+        return Err(LdifError::MissingResult);
+    }
+    // The last page has an empty cookie. With -L, `ldapsearch` writes the cookies as comments.
+    let last_cookie = text.lines().rev().find_map(|line| line.trim_start_matches("# ").strip_prefix("pagedresults: "));
+    if last_cookie.is_some_and(|line| !line.trim_end().ends_with("cookie=")) {
+        return Err(LdifError::MissingPage);
+    }
+    blocks.retain(|block| block.has("dn") || block.has("ref"));
+    Ok(blocks)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn incomplete_search_is_rejected() {
+        let page = |end: &str| format!("# extended LDIF\n\ndn: uid=kai\nuid: kai\n\n{end}");
+        let success = "search: 2\nresult: 0 Success\n";
+        let first_page = page(&format!("{success}pagedresults: cookie=AQ==\n"));
+        for (text, expected) in [
+            (page(success), Ok(1)),
+            (page("search: 2\nresult: 4 Size limit exceeded\n"), Err(LdifError::FailedSearch(4))),
+            (page(""), Err(LdifError::MissingResult)),
+            (first_page.clone(), Err(LdifError::MissingPage)),
+            (first_page + &page(&format!("{success}pagedresults: cookie=\n")), Ok(2)),
+            ("dn: uid=kai\n\nSize limit exceeded (4)\n".to_owned(), Err(LdifError::StrayLine(3))),
+            ("version: 1\n\ndn: uid=kai\n\nuid: kai\n".to_owned(), Err(LdifError::StrayLine(5))),
+        ] {
+            assert_eq!(parse(&text).map(|entries| entries.len()), expected, "{text}");
+        }
+    }
+}

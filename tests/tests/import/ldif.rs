@@ -1,0 +1,54 @@
+//! Tests that an import from LDIF loses no user, membership or attribute without reporting it.
+
+use anyhow::Result;
+use serde_json::json;
+
+use crate::fixture::Fixture;
+
+const SEARCH: &str = "# extended LDIF
+
+dn: cn=optics,dc=lab
+objectClass: posixGroup
+cn: optics
+gidNumber: 700
+
+dn: uid=kai,dc=lab
+objectClass: labMember
+uid: kai
+sn: Wood
+gidNumber: 700
+uidNumber: 1001
+employeeNumber: 42
+mobile: +41 00 000 00 00
+title: Dr
+title: Prof
+loginDisabled: FALSE
+
+dn: uid=backup,dc=lab
+objectClass: account
+uid: backup
+
+dn: cn=printer,dc=lab
+objectClass: device
+
+# search result
+search: 2
+result: 0 Success
+";
+
+#[tokio::test]
+async fn everything_in_a_search_is_imported_or_reported() -> Result<()> {
+    let fixture = Fixture::new(1).await?;
+    fixture.write_file("limited", SEARCH.replace("0 Success", "4 Size limit exceeded"))?;
+    fixture.import("file limited").await?.assert_aborted("result code 4")?;
+    fixture.write_file("whole", SEARCH)?;
+    let report = fixture.import("file whole").await?;
+    report.assert_only_lines("not carried", &["line 20, uid=backup"])?;
+    report.assert_only_lines("left behind", &["attribute uidnumber, 1 user", "line 24, cn=printer"])?;
+    report.assert_only_lines("altered", &["attribute title"])?;
+    report.assert_only_lines("see to this", &["attribute logindisabled"])?;
+    let kai = fixture.get_user("kai").await?;
+    assert_eq!(json!([kai["enterprise"]["employee_number"], kai["phones"][0]["kind"]]), json!(["42", "mobile"]));
+    assert_eq!(fixture.list_group_names("kai").await?, "optics");
+    fixture.cluster.finish().await
+}
