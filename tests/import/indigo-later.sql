@@ -2,6 +2,8 @@
 INSERT INTO schema_version (version, script, installed_on, success) VALUES ('125', 'db.migration.mysql.V125__HashClientSecret', NOW(), 1);
 UPDATE client_details SET client_secret = TO_BASE64(UNHEX(SHA2(client_secret, 256)));
 ALTER TABLE access_token DROP token_value;
+ALTER TABLE client_details CHANGE upScopingEnabled up_scoping_enabled boolean;
+UPDATE client_details SET code_challenge_method = 'optional';
 CREATE TABLE iam_federated_client (id bigint, client_id varchar(255));
 CREATE TABLE iam_passkey (id bigint, account_id bigint);
 CREATE TABLE iam_account_login_lockout (account_id bigint, failed_attempts int);

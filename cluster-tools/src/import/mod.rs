@@ -10,6 +10,7 @@ pub(crate) mod indigo;
 pub(crate) mod keycloak;
 mod plan;
 pub(crate) mod records;
+mod redirect_uris;
 mod report;
 pub(crate) mod scim;
 mod send;

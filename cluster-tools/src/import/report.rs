@@ -103,9 +103,8 @@ impl ImportReport {
         } += 1;
     }
 
-    /// Returns the number of rows that could not be imported.
-    pub(crate) fn not_imported_count(&self) -> usize {
-        self.lines.iter().filter(|line| line.verdict == RowVerdict::NotCarried).count()
+    pub(crate) fn count_lines(&self, verdict: RowVerdict) -> usize {
+        self.lines.iter().filter(|line| line.verdict == verdict).count()
     }
 
     /// Returns whether some of the users already existed in the realm.

@@ -65,7 +65,7 @@ impl PlanSender<'_> {
         let results = stream::iter(batches).map(|items| async move { (items, self.send_batch(items).await) });
         let mut results = results.buffer_unordered(if stage.sequential { 1 } else { self.concurrency });
         while let Some((items, outcomes)) = results.next().await {
-            for (item, ImportOutcome { mut state, mut notes }) in items.iter().zip(outcomes?) {
+            for (item, ImportOutcome { mut state, mut notes, actions }) in items.iter().zip(outcomes?) {
                 if state == ImportStatus::Lacks {
                     let key = notes.pop().unwrap_or_default();
                     if planned.contains(&key) {
@@ -79,6 +79,9 @@ impl PlanSender<'_> {
                     planned.insert(item.record.key.clone());
                 }
                 report.count_record(stage.kind, state);
+                for action in actions {
+                    report.add_line(RowVerdict::Urgent, &item.location, &item.label, action);
+                }
                 for note in notes {
                     report.add_line(choose_verdict(item, state, &note), &item.location, &item.label, note);
                 }
@@ -99,7 +102,7 @@ impl PlanSender<'_> {
         for single in items.chunks(1) {
             outcomes.extend(match self.send_request(single).await {
                 Err(failure) if is_record_error(&failure) => {
-                    vec![ImportOutcome { state: ImportStatus::Rejected, notes: vec![failure.reason()] }]
+                    vec![ImportOutcome::new(ImportStatus::Rejected, vec![failure.reason()])]
                 }
                 result => result?,
             });

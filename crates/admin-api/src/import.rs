@@ -344,6 +344,17 @@ pub struct ImportOutcome {
     /// The reason for the status, or the parts of the record that were omitted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
+    /// The reasons why a client that is now in the realm cannot work as it did, each with the command that fixes it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub actions: Vec<String>,
+}
+
+impl ImportOutcome {
+    /// Creates an outcome that needs no action.
+    #[must_use]
+    pub const fn new(state: ImportStatus, notes: Vec<String>) -> Self {
+        Self { state, notes, actions: Vec::new() }
+    }
 }
 
 /// The outcomes of an import request.

@@ -114,7 +114,11 @@ pub(crate) fn find_column(heading: &str) -> Option<(SheetColumn, usize)> {
     let is_listed = |names: &str| names.split_whitespace().any(|listed| listed == name);
     let own = OWN_COLUMNS.into_iter().find(|(usual, others, _)| usual.replace('_', "") == name || is_listed(others));
     own.map(|(.., column)| (column, 1)).or_else(|| {
-        OTHER_COLUMNS.into_iter().zip(2..).find(|((names, _), _)| is_listed(names)).map(|((_, column), rank)| (column, rank))
+        OTHER_COLUMNS
+            .into_iter()
+            .zip(2..)
+            .find(|((names, _), _)| is_listed(names))
+            .map(|((_, column), rank)| (column, rank))
     })
 }
 
@@ -135,7 +139,8 @@ impl ColumnMapping {
     /// Returns whether this mapping names a column: by its whole heading, or by its heading without hints.
     pub(crate) fn matches(&self, heading: &str) -> bool {
         let name = normalise_heading(&self.heading);
-        self.heading == heading || (!name.is_empty() && !self.heading.contains('[') && name == normalise_heading(heading))
+        self.heading == heading
+            || (!name.is_empty() && !self.heading.contains('[') && name == normalise_heading(heading))
     }
 }
 
@@ -147,7 +152,8 @@ impl FromStr for ColumnMapping {
             let fields = column_names().collect::<Vec<_>>().join(", ");
             format!("expected HEADING=FIELD, where FIELD is skip, attr.NAME, or one of {fields}")
         };
-        let (heading, field) = text.rsplit_once('=').filter(|(heading, _)| !heading.trim().is_empty()).ok_or_else(invalid)?;
+        let (heading, field) =
+            text.rsplit_once('=').filter(|(heading, _)| !heading.trim().is_empty()).ok_or_else(invalid)?;
         let field = field.trim();
         let column = match field.strip_prefix("attr.").filter(|name| !name.is_empty()) {
             Some(name) => Some(SheetColumn::Attribute(name.to_owned())),

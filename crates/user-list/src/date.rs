@@ -53,7 +53,8 @@ mod tests {
         }
         assert_eq!(normalise("01/02/2027 12:00", Some(DateOrder::Mdy)).as_deref(), Ok("2027-01-02 12:00"));
         assert_eq!(normalise("2027-01-31T12:00:00+01:00", None).as_deref(), Ok("2027-01-31T12:00:00+01:00"));
-        for (time, expected) in [("12:00:00 AM", "00:00:00"), ("12:30 pm", "12:30"), ("1:25:31\u{202f}PM", "13:25:31")] {
+        for (time, expected) in [("12:00:00 AM", "00:00:00"), ("12:30 pm", "12:30"), ("1:25:31\u{202f}PM", "13:25:31")]
+        {
             assert_eq!(normalise(&format!("8/19/2027 {time}"), None), Ok(format!("2027-08-19 {expected}")));
         }
         assert!(normalise("01/02/2027", None).unwrap_err().contains("--dates"));

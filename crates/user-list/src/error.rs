@@ -40,7 +40,9 @@ pub enum SheetError {
     #[error("its first line {0}")]
     InvalidFirstLine(RowError),
     /// No row names a known column.
-    #[error("does not begin with the names of its columns; the supported columns are {supported}, and --column maps others")]
+    #[error(
+        "does not begin with the names of its columns; the supported columns are {supported}, and --column maps others"
+    )]
     MissingHeader {
         /// The names of the supported columns.
         supported: String,

@@ -104,7 +104,8 @@ impl SheetHeader {
         if headings.iter().any(|heading| is_damaged(heading)) {
             return Err(SheetError::NotUtf8);
         }
-        if let Some(mapping) = mappings.iter().find(|mapping| !headings.iter().any(|heading| mapping.matches(heading))) {
+        if let Some(mapping) = mappings.iter().find(|mapping| !headings.iter().any(|heading| mapping.matches(heading)))
+        {
             return Err(SheetError::MappedColumnNotFound(mapping.heading.clone()));
         }
         let is_export = headings.iter().any(|heading| column::is_export_heading(heading));
@@ -121,7 +122,8 @@ impl SheetHeader {
     }
 
     pub(crate) fn has_status(&self) -> bool {
-        let is_status = |column: &SheetColumn| matches!(column, SheetColumn::Status(kind) if *kind != StatusColumn::DeletionTime);
+        let is_status =
+            |column: &SheetColumn| matches!(column, SheetColumn::Status(kind) if *kind != StatusColumn::DeletionTime);
         self.columns.iter().any(|(_, column)| is_status(column))
     }
 
@@ -145,7 +147,11 @@ fn choose_columns(
         for (column, rank) in list_meanings(heading, mappings) {
             // Another product's ID need not be a UUID, and is not the `sub` that applications know.
             let is_foreign_id = is_export && column == column::ID && rank != 0;
-            candidates.push(if is_foreign_id { (usize::MAX, index, column::EXTERNAL_ID) } else { (rank, index, column) });
+            candidates.push(if is_foreign_id {
+                (usize::MAX, index, column::EXTERNAL_ID)
+            } else {
+                (rank, index, column)
+            });
         }
     }
     candidates.sort_by_key(|(rank, index, _)| (*rank, *index));

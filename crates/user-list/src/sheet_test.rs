@@ -72,7 +72,11 @@ fn exports_of_other_products_are_read_with_their_status() {
                 let found = ["/user_name", "/emails/0/value", "/name", "/active", "/password", "/id"]
                     .map(|pointer| user.pointer(pointer).cloned());
                 let name = json!({ "given": "Kai", "family": "Wood" });
-                assert_eq!(json!(found), json!(["kai@lab.example", "kai@lab.example", name, is_active, null, null]), "{text}");
+                assert_eq!(
+                    json!(found),
+                    json!(["kai@lab.example", "kai@lab.example", name, is_active, null, null]),
+                    "{text}"
+                );
             }
         }
         assert!(matches!(read_one(&text.replace("STATUS", "unsure"), &[]), Err(RowError::InvalidStatus(_))), "{text}");
@@ -81,8 +85,10 @@ fn exports_of_other_products_are_read_with_their_status() {
 
 #[test]
 fn proxy_addresses_may_contain_their_separator() {
-    let user = read_one("login,proxyAddresses\nkai,X500:/o=Lab+smtp:k+w@lab.example+SMTP:kai@lab.example", &[]).unwrap();
-    let expected = json!([{ "value": "kai@lab.example", "primary": true }, { "value": "k+w@lab.example", "primary": false }]);
+    let user =
+        read_one("login,proxyAddresses\nkai,X500:/o=Lab+smtp:k+w@lab.example+SMTP:kai@lab.example", &[]).unwrap();
+    let expected =
+        json!([{ "value": "kai@lab.example", "primary": true }, { "value": "k+w@lab.example", "primary": false }]);
     assert_eq!(user["emails"], expected);
 }
 

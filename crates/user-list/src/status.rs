@@ -6,11 +6,11 @@ const TRUE_WORDS: &str = "true yes 1 wahr ja vrai oui vero sì si";
 const FALSE_WORDS: &str = "false no 0 falsch nein faux non falso";
 /// The states in which a user can sign in, or needs only a new password. Okta has an API name and a label for each.
 const ACTIVE_STATES: &str = "active enabled provisioned pendinguseraction recovery passwordreset passwordexpired";
-const SUSPENDED_STATES: &str = "suspended inactive disabled blocked archived staged lockedout deprovisioned deactivated";
+const SUSPENDED_STATES: &str =
+    "suspended inactive disabled blocked archived staged lockedout deprovisioned deactivated";
 
 /// Parts of headings that suggest a status column, in the languages of the console.
-const STATUS_HINTS: &str =
-    "status enabled disabled active activated suspend blocked locked deleted aktiv sperr actif statut bloqu attiv stato blocca sospes";
+const STATUS_HINTS: &str = "status enabled disabled active activated suspend blocked locked deleted aktiv sperr actif statut bloqu attiv stato blocca sospes";
 /// Parts of headings that suggest an end time.
 const END_TIME_HINTS: &str = "expir enddate validuntil leavedate ablauf gültigbis datedefin scadenza";
 

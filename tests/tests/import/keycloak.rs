@@ -110,7 +110,7 @@ async fn masked_client_secret_is_not_imported() -> Result<()> {
     fixture
         .import("keycloak --export console.json --incomplete")
         .await?
-        .assert_line("altered", &["clients, app", "needs a new secret"])?;
+        .assert_line("see to this", &["clients, app", "needs a new secret"])?;
     for secret in [stars, ""] {
         assert_eq!(fixture.endpoint().request_token(&client("app", secret), "profile").await?.status, 401);
     }

@@ -58,7 +58,10 @@ pub(super) fn check(text: &str) -> Result<(), YamlLimitError> {
             }
             Event::SequenceEnd { .. } | Event::MappingEnd { .. } => {
                 if let Some((anchor_id, start)) = open.pop().filter(|(anchor_id, _)| *anchor_id != 0) {
-                    let size = ExpandedSize { values: total.values - start.values, text_bytes: total.text_bytes - start.text_bytes };
+                    let size = ExpandedSize {
+                        values: total.values - start.values,
+                        text_bytes: total.text_bytes - start.text_bytes,
+                    };
                     anchors.insert(anchor_id, size);
                 }
                 continue;

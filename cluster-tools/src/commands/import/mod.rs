@@ -12,7 +12,7 @@ use super::OperatorContext;
 use crate::admin::{ApiCall, Paginator};
 use crate::error::CliError;
 use crate::import::records::{DEFAULT_CONCURRENCY, Progress};
-use crate::import::{ImportReport, PlanSender, file, indigo, keycloak, scim, voms};
+use crate::import::{ImportReport, PlanSender, RowVerdict, file, indigo, keycloak, scim, voms};
 use crate::output::print_note;
 use crate::table::{array_field, format_cell, is_true};
 use crate::units::pluralise;
@@ -96,18 +96,17 @@ pub(crate) async fn run(operator: &OperatorContext, args: ImportArgs) -> Result<
     | ImportCommand::File(ImportSourceArgs { options, .. })
     | ImportCommand::Scim(ImportSourceArgs { options, .. })) = &source;
     let realm = operator.admin.call_with_retries(|| ApiCall::new(&realm::SHOW, &[&options.realm])).await?;
+    let now_ms = jiff::Timestamp::now().as_millisecond().unsigned_abs();
     let mut plan = match &source {
-        ImportCommand::Indigo(args) => {
-            indigo::build_plan(&args.source, jiff::Timestamp::now().as_millisecond().unsigned_abs())?
-        }
+        ImportCommand::Indigo(args) => indigo::build_plan(&args.source, now_ms)?,
         ImportCommand::Voms(args) => {
-            voms::build_plan(&args.source, &load_voms_user_ids(operator, &options.realm).await?)?
+            voms::build_plan(&args.source, &load_voms_user_ids(operator, &options.realm).await?, now_ms)?
         }
         ImportCommand::Keycloak(args) => keycloak::build_plan(&args.source, &format_cell(&realm, "issuer"))?,
         ImportCommand::File(args) => file::build_plan(&args.source)?,
         ImportCommand::Scim(args) => scim::build_plan(&args.source).await?,
     };
-    if plan.is_empty() && plan.report.not_imported_count() == 0 {
+    if plan.is_empty() && plan.report.count_lines(RowVerdict::NotCarried) == 0 {
         return Err(CliError::Aborted("there is nothing to import in the source".to_owned()));
     }
     let settings = realm.get("settings").unwrap_or(&Value::Null);
@@ -132,10 +131,19 @@ pub(crate) async fn run(operator: &OperatorContext, args: ImportArgs) -> Result<
             "records from an earlier run are kept, even if they have since been deleted or revoked at the source",
         );
     }
-    match plan.report.not_imported_count() {
-        0 => Ok(()),
-        count => {
-            Err(CliError::Aborted(format!("the report lists {} that cannot be imported", pluralise(count, "record"))))
-        }
+    let problems = [
+        (RowVerdict::NotCarried, "record", "that cannot be imported"),
+        (RowVerdict::Urgent, "item", "on which you must act"),
+    ];
+    let problems: Vec<String> = problems
+        .into_iter()
+        .map(|(verdict, noun, clause)| (plan.report.count_lines(verdict), noun, clause))
+        .filter(|(count, ..)| *count != 0)
+        .map(|(count, noun, clause)| format!("{} {clause}", pluralise(count, noun)))
+        .collect();
+    if problems.is_empty() {
+        Ok(())
+    } else {
+        Err(CliError::Aborted(format!("the report lists {}", problems.join(", and "))))
     }
 }

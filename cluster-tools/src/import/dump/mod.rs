@@ -2,6 +2,7 @@
 //!
 //! A damaged dump is rejected as a whole, because a lost row may be the one that disables an account.
 
+mod inventory;
 mod statement;
 mod table;
 
@@ -18,7 +19,9 @@ use jiff::tz::TimeZone;
 
 use crate::error::CliError;
 use crate::output::print_note;
+pub(super) use inventory::SchemaInventory;
 use statement::{SqlToken, SqlTokenizer, StatementReader};
+use table::DumpColumn;
 pub(super) use table::{DatabaseDump, DumpRow, DumpTable, RowCells, RowIndex};
 
 /// The leading bytes of unsupported formats, each with the program or option that produces it.
@@ -51,9 +54,10 @@ fn parse_time_zone(name: &str) -> Result<TimeZone, String> {
 pub(super) struct SourceSchema {
     /// The product's name, for messages.
     pub(super) product: &'static str,
+    pub(super) inventory: SchemaInventory,
     /// The tables that every dump must have, each with its required columns. The first table identifies the database.
     pub(super) required_tables: &'static [(&'static str, &'static [&'static str])],
-    /// Decides whether to keep a row. May also modify its cells.
+    /// Decides whether to keep a row of an imported table. May also modify its cells.
     pub(super) should_keep_row: fn(&DumpTable, &mut RowCells) -> bool,
     /// The value for [`DatabaseDump::has_timestamps`].
     pub(super) has_timestamps: fn(&str) -> bool,
@@ -82,18 +86,22 @@ fn skip_keywords(tokens: &mut TokenStream<'_>, keywords: &[&str]) {
 }
 
 /// Parses the columns that `CREATE TABLE` declares, starting after its opening parenthesis.
-fn parse_columns(tokens: &mut TokenStream<'_>) -> Vec<(String, Option<bool>)> {
+fn parse_columns(tokens: &mut TokenStream<'_>) -> Vec<DumpColumn> {
     let constraint_keywords =
         ["primary", "unique", "key", "index", "constraint", "foreign", "fulltext", "spatial", "check", "period"];
     let mut columns = Vec::new();
     while let Some(first) = tokens.next() {
-        if let Some(name) =
-            first.to_identifier().filter(|_| !constraint_keywords.iter().any(|word| first.is_keyword(word)))
-        {
-            columns.push((name, Some(tokens.peek().is_some_and(|kind| kind.is_keyword("timestamp")))));
-        }
+        let name = first.to_identifier().filter(|_| !constraint_keywords.iter().any(|word| first.is_keyword(word)));
+        let is_column = name.is_some();
+        let is_timestamp = Some(tokens.peek().is_some_and(|kind| kind.is_keyword("timestamp")));
+        columns.extend(name.map(|name| DumpColumn { name, is_timestamp, default: None }));
         let mut depth = 0_usize;
-        for word in tokens.by_ref() {
+        while let Some(word) = tokens.next() {
+            let is_constant = !matches!(tokens.peek(), Some(SqlToken::Punctuation(_)));
+            if let Some(column) = columns.last_mut().filter(|_| is_column && is_constant && word.is_keyword("default"))
+            {
+                column.default = parse_value(tokens, false).flatten();
+            }
             match (word, depth) {
                 (SqlToken::Punctuation(b','), 0) => break,
                 (SqlToken::Punctuation(b')'), 0) => return columns,
@@ -143,7 +151,7 @@ impl DumpParser<'_> {
     }
 
     fn parse_insert(&mut self, tokens: &mut TokenStream<'_>) -> Result<(), String> {
-        let should_keep_row = self.schema.should_keep_row;
+        let schema = self.schema;
         let is_latin1 = self.is_latin1;
         skip_keywords(tokens, &["low_priority", "delayed", "high_priority", "ignore", "into"]);
         let table = self.parse_table_name(tokens).ok_or("an INSERT has no table name")?;
@@ -157,7 +165,7 @@ impl DumpParser<'_> {
             {
                 positions.push(table.column_index(&name).unwrap_or(table.columns.len()));
                 if table.column_index(&name).is_none() {
-                    table.columns.push((name, None));
+                    table.columns.push(DumpColumn { name, ..DumpColumn::default() });
                 }
             }
         }
@@ -168,6 +176,7 @@ impl DumpParser<'_> {
             ));
         }
         skip_keywords(tokens, &["values", "value"]);
+        let is_imported = schema.inventory.is_imported(&table.name);
         let invalid_row = format!("a row of {} cannot be read", table.name);
         while consume_punctuation(tokens, b'(') {
             let mut cells: RowCells = vec![None; table.columns.len()].into();
@@ -179,7 +188,7 @@ impl DumpParser<'_> {
                 *cell = value;
             }
             table.total_rows += 1;
-            if should_keep_row(table, &mut cells) {
+            if is_imported && (schema.should_keep_row)(table, &mut cells) {
                 table.rows.push(cells);
             }
             consume_punctuation(tokens, b',');
@@ -311,6 +320,7 @@ mod tests {
 
     const SCHEMA: SourceSchema = SourceSchema {
         product: "X",
+        inventory: SchemaInventory { imported: "t: a b key u", ignored_columns: &[], skipped_tables: &[] },
         required_tables: &[("t", &["a"])],
         should_keep_row: |_, _| true,
         has_timestamps: |_| false,

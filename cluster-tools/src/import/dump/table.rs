@@ -8,12 +8,21 @@ use jiff::tz::TimeZone;
 /// The cells of a row. `None` is SQL NULL.
 pub(crate) type RowCells = Box<[Option<Box<str>>]>;
 
+/// A column of a table.
+#[derive(Default)]
+pub(super) struct DumpColumn {
+    pub(super) name: String,
+    /// Whether it is a `TIMESTAMP`, or `None` if the dump does not declare its type.
+    pub(super) is_timestamp: Option<bool>,
+    /// Its default value, if that is a constant other than NULL.
+    pub(super) default: Option<Box<str>>,
+}
+
 /// A table of a dump.
 #[derive(Default)]
 pub(crate) struct DumpTable {
     pub(super) name: String,
-    /// The column names, each with whether it is a `TIMESTAMP`, or `None` if the dump does not declare its type.
-    pub(super) columns: Vec<(String, Option<bool>)>,
+    pub(super) columns: Vec<DumpColumn>,
     /// The rows that passed the filter.
     pub(super) rows: Vec<RowCells>,
     /// The number of rows in the dump, before filtering.
@@ -23,7 +32,7 @@ pub(crate) struct DumpTable {
 impl DumpTable {
     /// Returns the index of a column.
     pub(crate) fn column_index(&self, name: &str) -> Option<usize> {
-        self.columns.iter().position(|(column_name, _)| column_name == name)
+        self.columns.iter().position(|column| column.name == name)
     }
 
     pub(crate) fn name(&self) -> &str {
@@ -101,6 +110,10 @@ impl<'a> DumpRow<'a> {
         Some(self.text(column)).filter(|text| !text.is_empty()).map(|text| !["0", "\0", "false"].contains(&text))
     }
 
+    pub(crate) fn has_column(self, column: &str) -> bool {
+        self.table.column_index(column).is_some()
+    }
+
     pub(crate) fn is_true(self, column: &str) -> bool {
         self.flag(column) == Some(true)
     }
@@ -116,7 +129,7 @@ impl<'a> DumpRow<'a> {
         if text.is_empty() || text.starts_with("0000-00-00") {
             return 0;
         }
-        let declared = self.table.column_index(column).and_then(|index| self.table.columns.get(index)?.1);
+        let declared = self.table.column_index(column).and_then(|index| self.table.columns.get(index)?.is_timestamp);
         let is_timestamp = declared.unwrap_or_else(|| (self.dump.has_timestamps)(&self.table.name));
         let zone = if is_timestamp { &self.dump.timestamp_zone } else { &self.dump.zone };
         let civil = text.parse::<DateTime>().or_else(|_| text.parse::<Date>().map(DateTime::from));

@@ -82,7 +82,8 @@ pub(crate) fn build_plan(args: &ImportFileArgs) -> Result<ImportPlan, CliError> 
     let text = text.map_err(file_error)?;
     drop(bytes);
     let is_ldif = !is_workbook && ldif::is_ldif(&text);
-    let is_sheet = is_workbook || (!is_ldif && text.lines().find_map(|line| sheet::is_sheet(line.as_bytes())) == Some(true));
+    let is_sheet =
+        is_workbook || (!is_ldif && text.lines().find_map(|line| sheet::is_sheet(line.as_bytes())) == Some(true));
     if !is_sheet && !args.column.is_empty() {
         return Err(CliError::Usage("--column applies only to CSV files and workbooks".to_owned()));
     }

@@ -17,7 +17,10 @@ const MAX_ROWS: u32 = 1 << 20;
 type SheetCells = BTreeMap<(u32, u32), Data>;
 
 /// Collects cells one by one. Each gets its own copy of a shared string, so their total size is checked again.
-fn collect_cells<'a>(mut next_cell: impl FnMut() -> Option<Option<Cell<DataRef<'a>>>>, size: &mut WorkbookSize) -> Result<SheetCells, WorkbookError> {
+fn collect_cells<'a>(
+    mut next_cell: impl FnMut() -> Option<Option<Cell<DataRef<'a>>>>,
+    size: &mut WorkbookSize,
+) -> Result<SheetCells, WorkbookError> {
     let mut sheet_cells = SheetCells::new();
     while let Some(cell) = next_cell().ok_or(WorkbookError::Unreadable)? {
         let value = Data::from(cell.get_value().clone());
@@ -29,7 +32,11 @@ fn collect_cells<'a>(mut next_cell: impl FnMut() -> Option<Option<Cell<DataRef<'
     Ok(sheet_cells)
 }
 
-fn read_cells(book: &mut Sheets<Cursor<&[u8]>>, name: &str, size: &mut WorkbookSize) -> Result<SheetCells, WorkbookError> {
+fn read_cells(
+    book: &mut Sheets<Cursor<&[u8]>>,
+    name: &str,
+    size: &mut WorkbookSize,
+) -> Result<SheetCells, WorkbookError> {
     // Where possible, avoid a range, because it allocates every cell between its corners.
     match book {
         Sheets::Xlsx(book) => {
@@ -78,7 +85,8 @@ pub(super) fn convert_to_csv(bytes: &[u8], requested: Option<&str>) -> io::Resul
             .map_or(sheet.visible == SheetVisible::Visible, |requested| requested.eq_ignore_ascii_case(&sheet.name))
         {
             non_empty.extend(
-                Some(read_cells(&mut book, &sheet.name, &mut size).map_err(io::Error::other)?).filter(|cells| !cells.is_empty()),
+                Some(read_cells(&mut book, &sheet.name, &mut size).map_err(io::Error::other)?)
+                    .filter(|cells| !cells.is_empty()),
             );
         }
     }

@@ -35,9 +35,35 @@ pub(super) fn sector_host(uri: &str) -> Option<String> {
     reqwest::Url::parse(uri).ok()?.host_str().map(str::to_owned)
 }
 
-fn map_fields(row: DumpRow<'_>, lists: &ClientLists<'_>) -> Result<Value, &'static str> {
+/// The facts about a dump's version that its columns do not show.
+#[derive(Clone, Copy)]
+struct AppliedMigrations {
+    /// Whether secrets are hashed. A secret can look like a hash.
+    has_hashed_secrets: bool,
+    /// Whether up-scoping can be forbidden for a client.
+    has_up_scoping: bool,
+}
+
+impl AppliedMigrations {
+    fn from_database(database: &IndigoDatabase<'_>) -> Self {
+        let is_applied = |name: &str| {
+            database.dump.rows("schema_version").any(|row| row.text("script").contains(name) && row.is_true("success"))
+        };
+        Self { has_hashed_secrets: is_applied("HashClientSecret"), has_up_scoping: is_applied("upScopingEnabled") }
+    }
+}
+
+/// Returns whether a token exchange may widen scopes. Versions without the setting allow it for every client.
+fn allows_up_scoping(row: DumpRow<'_>, migrations: AppliedMigrations) -> bool {
+    let column = ["up_scoping_enabled", "upscopingenabled"].into_iter().find(|column| row.has_column(column));
+    column.map_or(!migrations.has_up_scoping, |column| row.is_true(column))
+}
+
+fn map_fields(row: DumpRow<'_>, lists: &ClientLists<'_>, migrations: AppliedMigrations) -> Result<Value, &'static str> {
     let id = row.text("id");
     let method = match row.text("token_endpoint_auth_method") {
+        // Older versions accept an empty secret from such a client. Newer ones reject it.
+        "" if row.text("client_secret").is_empty() && !migrations.has_hashed_secrets => "none",
         "" | "SECRET_BASIC" => "client_secret_basic",
         "SECRET_POST" => "client_secret_post",
         "SECRET_JWT" => "client_secret_jwt",
@@ -63,7 +89,7 @@ fn map_fields(row: DumpRow<'_>, lists: &ClientLists<'_>) -> Result<Value, &'stat
         "scope": lists.scopes.column_values(id, "scope").join(" "), "token_endpoint_auth_method": method,
         "jwk": Some(row.text("jwks")).filter(|_| method == "private_key_jwt" && row.text("jwks_uri").is_empty()),
         "jwks_uri": Some(row.text("jwks_uri")).filter(|_| method == "private_key_jwt"),
-        "code_challenge_method": row.text("code_challenge_method"), "pairwise_sector": sector.transpose()?,
+        "code_challenge_method": Some(row.text("code_challenge_method")).filter(|method| *method != "optional"), "pairwise_sector": sector.transpose()?,
         "id_token_signed_response_alg": signing_alg("id_token_signed_response_alg"), "userinfo_signed_response_alg": signing_alg("user_info_signed_response_alg"),
         "token_endpoint_auth_signing_alg": signing_alg("token_endpoint_auth_signing_alg"),
         "access_token_validity_seconds": lifetime_seconds("access_token_validity_seconds"), "id_token_validity_seconds": lifetime_seconds("id_token_validity_seconds"),
@@ -71,8 +97,7 @@ fn map_fields(row: DumpRow<'_>, lists: &ClientLists<'_>) -> Result<Value, &'stat
         "device_code_validity_seconds": lifetime_seconds("device_code_validity_seconds"), "default_max_age": lifetime_seconds("default_max_age"),
         "require_auth_time": row.is_true("require_auth_time"), "reuse_refresh_token": row.is_true("reuse_refresh_tokens"),
         "clear_access_tokens_on_refresh": row.is_true("clear_access_tokens_on_refresh"), "allow_introspection": row.is_true("allow_introspection"),
-        // Versions without this column allow it for every client.
-        "up_scoping_enabled": row.flag("upscopingenabled").unwrap_or(true),
+        "up_scoping_enabled": allows_up_scoping(row, migrations),
     }))
 }
 
@@ -174,11 +199,8 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) 
         grant_types: index_by_owner("client_grant_type"),
         response_types: index_by_owner("client_response_type"),
     };
-    // A secret can look like a hash, so only the schema migration shows whether secrets are hashed.
-    let are_hashed = database
-        .dump
-        .rows("schema_version")
-        .any(|row| row.text("script").contains("HashClientSecret") && row.is_true("success"));
+    let migrations = AppliedMigrations::from_database(database);
+    let are_hashed = migrations.has_hashed_secrets;
     let mut tokens = collect_registration_tokens(plan, database);
     let approved = find_preapproved_clients(plan, database, &lists);
     let last_used = database.dump.index_by("client_last_used", "client_details_id");
@@ -188,7 +210,7 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) 
         let id = row.text("client_id");
         let row_id = row.text("id");
         let row_ref = (location.as_str(), id);
-        let mut fields = match map_fields(row, &lists) {
+        let mut fields = match map_fields(row, &lists, migrations) {
             Ok(fields) => fields,
             Err(reason) => {
                 plan.reject(row_ref, reason);

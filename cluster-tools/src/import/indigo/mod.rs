@@ -3,6 +3,7 @@
 mod clients;
 mod grants;
 mod groups;
+mod inventory;
 mod labels;
 mod policies;
 mod realm;
@@ -15,7 +16,7 @@ use clap::Args;
 
 use super::dump::{DatabaseDump, DumpArgs, DumpRow, DumpTable, RowCells, RowIndex, SourceSchema};
 use super::plan::encode_base64;
-use super::{ImportPlan, RowVerdict};
+use super::{ImportPlan, redirect_uris};
 use crate::error::CliError;
 
 #[derive(Args)]
@@ -32,47 +33,8 @@ pub(crate) struct ImportIndigoArgs {
     /// previous password may follow on a second line.
     #[arg(long, value_name = "FILE")]
     totp_password_file: Option<PathBuf>,
-}
-
-/// Tables that are imported, or that are needed to interpret others.
-const IMPORTED_TABLES: &str = "access_token approved_site approved_site_scope authentication_holder authentication_holder_extension \
-    authentication_holder_request_parameter authentication_holder_scope client_contact client_details client_grant_type client_last_used \
-    client_post_logout_redirect_uri client_redirect_uri client_relying_party client_response_type client_scope iam_account \
-    iam_account_attrs iam_account_authority iam_account_client iam_account_group iam_account_labels iam_address iam_aup \
-    iam_aup_signature iam_authority iam_exchange_policy iam_exchange_scope_policies iam_group iam_group_attrs iam_group_labels \
-    iam_group_request iam_oidc_id iam_reg_request iam_reg_request_labels iam_revoked_at iam_saml_id iam_scope_policy \
-    iam_scope_policy_scope iam_ssh_key iam_totp_mfa iam_user_info iam_x509_cert pairwise_identifier refresh_token saved_user_auth \
-    schema_version system_scope token_scope whitelisted_site whitelisted_site_scope";
-
-/// Tables whose rows Woad has no use for, with the reason. Rows in any other table that is not imported are reported as
-/// lost.
-const SKIPPED_TABLES: [(&str, &str); 6] = [
-    (
-        "sign-ins that were in progress",
-        "authorization_code device_code device_code_scope device_code_request_parameter spring_session spring_session_attributes",
-    ),
-    ("emails are not sent again", "iam_email_notification iam_notification_receiver"),
-    ("Woad does not store proxy certificates and their private keys", "iam_x509_proxy"),
-    (
-        "the old server's own bookkeeping",
-        "shedlock iam_totp_admin_key iam_totp_recovery_code iam_account_login_lockout iam_ext_authn iam_ext_authn_attr \
-         saved_user_auth_authority saved_user_auth_info authentication_holder_authority authentication_holder_resource_id \
-         authentication_holder_response_type",
-    ),
-    (
-        "client settings that have no equivalent in Woad",
-        "client_authority client_claims_redirect_uri client_default_acr_value client_request_uri client_resource",
-    ),
-    (
-        "INDIGO IAM does not use these either",
-        "address blacklisted_site saved_registered_client user_info resource_set resource_set_scope permission permission_scope \
-         permission_ticket access_token_permissions policy policy_scope claim claim_issuer claim_token_format claim_to_policy \
-         claim_to_permission_ticket",
-    ),
-];
-
-fn is_listed(names: &str, name: &str) -> bool {
-    names.split(' ').any(|listed| listed == name)
+    #[arg(long, value_name = "CLIENT=URI", help = redirect_uris::HELP)]
+    redirect_uri: Vec<redirect_uris::ClientRedirectUri>,
 }
 
 /// Keeps only what is needed of the large tables, because an installation has millions of access tokens.
@@ -89,7 +51,7 @@ fn should_keep_row(table: &DumpTable, cells: &mut RowCells) -> bool {
             }
             true
         }
-        name => is_listed(IMPORTED_TABLES, name),
+        _ => true,
     }
 }
 
@@ -98,8 +60,9 @@ fn sha256_base64(text: &str) -> String {
     encode_base64(aws_lc_rs::digest::digest(&aws_lc_rs::digest::SHA256, text.as_bytes()))
 }
 
-const SCHEMA: SourceSchema = SourceSchema {
+pub(super) const SCHEMA: SourceSchema = SourceSchema {
     product: "INDIGO IAM",
+    inventory: inventory::INVENTORY,
     required_tables: &[
         ("iam_account", &["id", "uuid", "username", "password", "active", "user_info_id", "creationtime"]),
         ("iam_user_info", &["id", "email"]),
@@ -148,18 +111,8 @@ pub(crate) fn build_plan(args: &ImportIndigoArgs, now_ms: u64) -> Result<ImportP
     policies::add_to_plan(&mut plan, &database);
     users::add_to_plan(&mut plan, &database, &seeds);
     clients::add_to_plan(&mut plan, &database);
+    redirect_uris::replace_wildcards(&mut plan, &args.redirect_uri)?;
     grants::add_to_plan(&mut plan, &database);
-    for (name, table) in
-        dump.tables.iter().filter(|(name, table)| table.total_rows != 0 && !is_listed(IMPORTED_TABLES, name))
-    {
-        match SKIPPED_TABLES.iter().find(|(_, names)| is_listed(names, name)) {
-            Some((reason, _)) => plan.skip_rows(name, table.total_rows, reason),
-            None => plan.report_row(
-                RowVerdict::NotCarried,
-                (name, &format!("all {} of its rows", table.total_rows)),
-                "unknown table",
-            ),
-        }
-    }
+    SCHEMA.inventory.report_omissions(&mut plan, dump);
     Ok(plan)
 }

@@ -8,7 +8,7 @@ use std::path::Path;
 use aws_lc_rs::aead::{AES_128_GCM, Aad, LessSafeKey, Nonce, UnboundKey};
 use aws_lc_rs::pbkdf2;
 use base64::Engine as _;
-use base64::prelude::BASE64_STANDARD;
+use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD};
 use serde_json::{Value, json};
 use woad_admin_api::Secret;
 use woad_admin_api::import::ImportRecordKind;
@@ -33,11 +33,20 @@ const PUBLISHED_KEY_PREFIXES: [&str; 7] = [
     "mUQYBZK6-c2k15FOvy_LwN",
     "o9ucbfnu4syo0nYULMSvZx",
 ];
+/// The smallest RSA key that a node accepts.
+const MIN_RSA_BITS: usize = 2048;
 const PBKDF2_ROUNDS: NonZeroU32 = NonZeroU32::MIN.saturating_add(65_535);
 /// The combined size of salt, nonce and tag in bytes.
 const SEED_OVERHEAD_BYTES: usize = 16 + 12 + 16;
 /// If this many seeds fail to decrypt before any succeeds, the password is wrong.
 const MAX_FAILED_DECRYPTIONS: usize = 20;
+
+/// Returns the size of an RSA key, given the `n` of its JWK.
+fn count_modulus_bits(modulus: &str) -> Option<usize> {
+    let bytes = BASE64_URL_SAFE_NO_PAD.decode(modulus.trim_end_matches('=')).ok()?;
+    let first = bytes.iter().position(|byte| *byte != 0)?;
+    Some((bytes.len() - first) * 8)
+}
 
 /// Adds each key of the keystore.
 pub(super) fn add_signing_keys(
@@ -70,6 +79,15 @@ pub(super) fn add_signing_keys(
         if PUBLISHED_KEY_PREFIXES.iter().any(|start| public.starts_with(start)) {
             let reason = "is not imported: its private key is published in INDIGO IAM's source code, so anyone can \
                 forge the old server's tokens";
+            plan.report_row(RowVerdict::Urgent, ("keystore", &kid), reason);
+            continue;
+        }
+        if let Some(bits) = count_modulus_bits(&text_field(key, "n")).filter(|bits| *bits < MIN_RSA_BITS) {
+            let reason = format!(
+                "is not imported, because it has {bits} bits instead of at least {MIN_RSA_BITS}: services will reject the \
+                 old server's access tokens as soon as they fetch Woad's keys. To avoid that, replace the key on the old \
+                 server a day before the cutover"
+            );
             plan.report_row(RowVerdict::Urgent, ("keystore", &kid), reason);
             continue;
         }

@@ -19,7 +19,7 @@ use woad_admin_api::Secret;
 use woad_admin_api::import::ImportRecordKind;
 use zeroize::Zeroizing;
 
-use super::{ImportPlan, RowVerdict};
+use super::{ImportPlan, RowVerdict, redirect_uris};
 use crate::error::CliError;
 use crate::table::array_field;
 
@@ -34,6 +34,8 @@ pub(crate) struct ImportKeycloakArgs {
     /// Continue even if the export has no users, or a users file is missing.
     #[arg(long)]
     incomplete: bool,
+    #[arg(long, value_name = "CLIENT=URI", help = redirect_uris::HELP)]
+    redirect_uri: Vec<redirect_uris::ClientRedirectUri>,
 }
 
 /// Returns a string field, or an empty string if it is missing. For a list, as component settings are, returns the
@@ -154,6 +156,7 @@ pub(crate) fn build_plan(args: &ImportKeycloakArgs, issuer: &str) -> Result<Impo
     let host = reqwest::Url::parse(issuer).ok().and_then(|url| url.host_str().map(str::to_owned)).unwrap_or_default();
     users::add_to_plan(&mut plan, &export, &sources, &host);
     clients::add_to_plan(&mut plan, realm);
+    redirect_uris::replace_wildcards(&mut plan, &args.redirect_uri)?;
     if export.federated_count != 0 {
         let label = format!("{} users", export.federated_count);
         plan.reject(

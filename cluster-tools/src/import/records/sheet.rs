@@ -19,7 +19,10 @@ pub(crate) const MISSING_STATUS_WARNING: &str =
 ///
 /// # Errors
 /// When the sheet as a whole cannot be imported.
-pub(crate) fn read(bytes: &[u8], mappings: &[ColumnMapping]) -> io::Result<(Vec<RecordLine>, Vec<InvalidLine>, SheetReport)> {
+pub(crate) fn read(
+    bytes: &[u8],
+    mappings: &[ColumnMapping],
+) -> io::Result<(Vec<RecordLine>, Vec<InvalidLine>, SheetReport)> {
     let mut lines = Vec::new();
     let mut invalid_lines = Vec::new();
     let result = sheet::read(bytes, mappings, |number, row| match row {
@@ -80,7 +83,8 @@ mod tests {
         let text = "user_name,affiliation,password,title\neva, \"Laboratory, Bonn\", nine blue herons\n";
         let eva = r#"{"user_name":"eva","affiliation":"Laboratory, Bonn","password":"nine blue herons"}"#;
         assert_eq!(read_records(text), [(2, RecordKind::User, eva.to_owned())]);
-        let (lines, invalid_lines, _) = read("user_name,title,password\neva,Dr. \"A, B\",s3cret\n".as_bytes(), &[]).unwrap();
+        let (lines, invalid_lines, _) =
+            read("user_name,title,password\neva,Dr. \"A, B\",s3cret\n".as_bytes(), &[]).unwrap();
         assert!(
             lines.is_empty()
                 && invalid_lines[0].reason.contains("quotation mark")

@@ -68,7 +68,7 @@ impl From<HandlerError<Problem>> for ImportError {
 }
 
 fn reject(reason: impl std::fmt::Display) -> ImportError {
-    ImportError::Skipped(ImportOutcome { state: ImportStatus::Rejected, notes: vec![reason.to_string()] })
+    ImportError::Skipped(ImportOutcome::new(ImportStatus::Rejected, vec![reason.to_string()]))
 }
 
 /// A record that now exists in the realm.
@@ -143,8 +143,7 @@ impl Importer<'_, '_, '_> {
     /// Returns the ledger entry that an import recorded under this key. This ensures that nothing is attached to an
     /// account that merely has the same ID or name.
     fn load_imported(&self, key: &str) -> Result<LedgerEntry, ImportError> {
-        let missing_record =
-            || ImportError::Skipped(ImportOutcome { state: ImportStatus::Lacks, notes: vec![key.to_owned()] });
+        let missing_record = || ImportError::Skipped(ImportOutcome::new(ImportStatus::Lacks, vec![key.to_owned()]));
         self.ledger.get(self.tx, key)?.ok_or_else(missing_record)
     }
 
@@ -256,12 +255,14 @@ impl Importer<'_, '_, '_> {
             return Ok(ImportOutcome {
                 state: if notes.is_empty() { ImportStatus::There } else { ImportStatus::Differs },
                 notes,
+                actions: self.list_actions(&record.content)?,
             });
         }
         let ImportedRecord { already_existed, id, suspended, notes } = self.create_record(&record.content, password)?;
         let entry = LedgerEntry { imported_at_ms: self.tx.now().0, id, suspended };
         self.ledger.record(self.tx, &record.key, entry)?;
-        Ok(ImportOutcome { state: if already_existed { ImportStatus::There } else { ImportStatus::Carried }, notes })
+        let state = if already_existed { ImportStatus::There } else { ImportStatus::Carried };
+        Ok(ImportOutcome { state, notes, actions: self.list_actions(&record.content)? })
     }
 }
 

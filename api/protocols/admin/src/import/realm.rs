@@ -79,8 +79,25 @@ impl Importer<'_, '_, '_> {
             Err(_) if scope.scope.starts_with("wlcg.groups") && !scope.restricted => {
                 Ok(ImportedRecord { already_existed: true, ..ImportedRecord::default() })
             }
-            described => described.map(|()| ImportedRecord::default()).map_err(reject),
+            described => {
+                let notes = Vec::from_iter(self.suggest_path_scope(&scope.scope));
+                described.map(|()| ImportedRecord { notes, ..ImportedRecord::default() }).map_err(reject)
+            }
         }
+    }
+
+    /// Returns a note for a scope that has a path, but is not one of the realm's path scopes. INDIGO IAM keeps that
+    /// fact in its configuration, not in its database.
+    fn suggest_path_scope(&self, scope: &str) -> Option<String> {
+        let (name, path) = scope.split_once(":/")?;
+        let is_known = name.starts_with("storage.") || self.realm.row.path_scopes.iter().any(|known| known == name);
+        (!is_known && !path.starts_with('/')).then(|| {
+            format!(
+                "does not include the paths below it; if the old server's scope.matchers lists it, run woadctl scope \
+                 create {} {name} --path --restricted",
+                self.realm.key
+            )
+        })
     }
 
     pub(super) fn import_aup(&mut self, input: &SetAupRequest, since_ms: u64) -> Result<ImportedRecord, ImportError> {

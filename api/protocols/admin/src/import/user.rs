@@ -148,7 +148,10 @@ impl Importer<'_, '_, '_> {
             None => Some(UserId::from_random(self.first_id_bytes())),
         };
         Ok(import::ImportedUser {
-            id: id.ok_or_else(|| reject("the ID is not a lower-case UUID, and is not replaced"))?,
+            id: id.ok_or_else(|| reject(
+                "the ID is not a lower-case UUID, and is not replaced, because applications know the user by it; to \
+                 import the user with a new `sub`, change the ID at the source",
+            ))?,
             fields: drop_invalid_fields(&imported.fields, notes),
             created_ms: imported.created_ms,
             end_time_ms: imported.fields.end_time_ms.unwrap_or_default(),

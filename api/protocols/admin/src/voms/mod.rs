@@ -66,8 +66,7 @@ fn apply_settings(settings: &mut VoSettings, new: &woad_admin_api::voms::VoSetti
 pub(crate) async fn create(call: AdminCall<CreateVoRequest>) -> Result<CreatedResponse<VoView>, Problem> {
     let realm = call.realm_id()?;
     let body = &call.body;
-    let rule =
-        "name must be dot-separated labels of lower-case letters, digits and hyphens, each beginning with a letter";
+    let rule = "name must be dot-separated labels of lower-case letters, digits, underscores and inner hyphens";
     let name = VoName::parse(&body.name).map_err(|_| bad_request(rule).with_kind("invalid-vo"))?;
     let mut settings = VoSettings::new(&body.host, body.port);
     apply_settings(&mut settings, &body.settings.0);

@@ -12,6 +12,7 @@ mod oidc_providers;
 mod realm_script;
 mod registration;
 mod saml;
+mod scope_matchers;
 mod yaml;
 
 use std::fs::File;

@@ -298,10 +298,12 @@ pub(super) fn build_script(
         ScriptLine::Command("set -e".to_owned()),
         woadctl_line(&line),
     ];
-    steps.extend(key_import_lines(config, &realm, notes));
+    steps.extend(super::scope_matchers::build_script(config, &realm, notes));
     steps.extend(vo_lines(config, &realm, issuer, notes));
     steps.extend(super::oidc_providers::build_script(config, &realm, notes));
     steps.extend(super::saml::build_script(config, &realm, notes));
+    // Last, so that a key that is too weak stops nothing else.
+    steps.extend(key_import_lines(config, &realm, notes));
     let exchanges = "INDIGO IAM lets every client with the grant type exchange tokens, unless its database says \
         otherwise. Woad denies exchanges until a policy permits them. woadctl import indigo imports the policies; \
         otherwise, this one permits the same:";

@@ -73,7 +73,9 @@ fn add_user(plan: &mut ImportPlan, row_ref: RowRef<'_>, entry: &LdifEntry) {
         .collect();
     let phones: Vec<_> = [("telephonenumber", ""), ("mobile", "mobile")]
         .into_iter()
-        .flat_map(|(name, kind)| entry.all_values(name).iter().map(move |value| json!({ "value": value, "kind": kind })))
+        .flat_map(|(name, kind)| {
+            entry.all_values(name).iter().map(move |value| json!({ "value": value, "kind": kind }))
+        })
         .collect();
     let fields = json!({
         "id": id, "user_name": entry.user_name(), "active": !is_locked, "end_time_ms": end.map(|end| end.max(1)), "emails": emails,
@@ -127,10 +129,8 @@ fn add_group(
         for user in users_by_gid.get(current.first_value(&["gidnumber"]).trim()).into_iter().flatten() {
             plan.add_membership((position, &format!("{name}: {}", user.user_name())), &user.user_key(), &key);
         }
-        for member in MEMBER_ATTRIBUTES
-            .iter()
-            .flat_map(|name| current.all_values(name))
-            .filter(|member| !member.is_empty())
+        for member in
+            MEMBER_ATTRIBUTES.iter().flat_map(|name| current.all_values(name)).filter(|member| !member.is_empty())
         {
             let row_ref = (position, &*format!("{name}: {member}"));
             match entries_by_name.get(&normalise_dn(member)) {

@@ -48,7 +48,8 @@ impl UnusedAttributes {
     pub(super) fn add(&mut self, entry: &LdifEntry, imported: &ImportedAttributes) {
         for (name, values) in &entry.values {
             let is_listed = |names: &str| names.split(' ').any(|listed| listed == name);
-            let is_read = |names: &str| names.split('|').find(|alternative| entry.has(alternative)) == Some(name.as_str());
+            let is_read =
+                |names: &str| names.split('|').find(|alternative| entry.has(alternative)) == Some(name.as_str());
             let is_single_valued = imported.single_valued.split(' ').any(is_read);
             let is_complete = is_listed(imported.multi_valued) || (is_single_valued && values.len() == 1);
             if !is_complete && !is_listed(HARMLESS_ATTRIBUTES) {

@@ -104,7 +104,7 @@ impl PasswordHash {
 pub struct PasswordVerification {
     /// Whether the password matches.
     pub matches: bool,
-    /// Whether the password matches and its hash is weaker than the current default.
+    /// Whether the whole password is known to match, and its hash is weaker than the current default.
     pub needs_rehash: bool,
 }
 
@@ -175,7 +175,9 @@ pub fn verify_in(memory: &mut HashMemory, hash: &PasswordHash, password: &str) -
         let mut is_match = |password: &str| verify_argon2(memory, hash, password.as_bytes()).unwrap_or(false);
         is_match(&prepared) || (*prepared != password && hash.is_weak() && is_match(password))
     });
-    PasswordVerification { matches: ok, needs_rehash: ok && hash.is_weak() }
+    // A typing error in the part that the old hash ignores would otherwise become the password.
+    let is_fully_verified = ImportedHash::parse(&hash.0).is_none_or(|foreign| foreign.covers(password.as_bytes()));
+    PasswordVerification { matches: ok, needs_rehash: ok && hash.is_weak() && is_fully_verified }
 }
 
 /// Like [`hash_in`], but allocates its own memory. Meant for occasional use.

@@ -125,6 +125,11 @@ impl<'a> ImportedHash<'a> {
         matches!(self, Self::Digest { .. } | Self::ShaCrypt(_))
     }
 
+    /// Returns whether a match proves the whole password, including where it ends.
+    pub(super) const fn covers(&self, password: &[u8]) -> bool {
+        !matches!(self, Self::Bcrypt { .. }) || password.len() < BCRYPT_BYTES
+    }
+
     /// Returns whether this is the hash of the password, exactly as it was typed.
     pub(super) fn verify(&self, password: &[u8]) -> bool {
         match self {
@@ -151,8 +156,10 @@ impl<'a> ImportedHash<'a> {
 
 #[cfg(test)]
 mod tests {
+    use base64::Engine as _;
     use proptest::prelude::*;
 
+    use super::{BCRYPT_BASE64, BCRYPT_BYTES};
     use crate::authentication::password::{PasswordHash, PasswordVerification, verify};
 
     /// Hashes of `pässword`, created by libxcrypt and Python's hashlib.
@@ -168,6 +175,18 @@ mod tests {
         "{SSHA256}/AJOdwZqq+lNlMip8fPwf7IsnZG4+46O05qOwdf0kqlzYWx0c2FsdA==",
         "{SMD5}bJXRwcM9V0QWiAEmQ0ADtXNhbHRzYWx0",
     ];
+
+    #[test]
+    fn password_that_bcrypt_truncates_is_not_rehashed() {
+        for (length, typed_suffix, needs_rehash) in [(71, "", true), (72, "", false), (72, "typo", false)] {
+            let password = "p".repeat(length);
+            let terminated: Vec<u8> = password.bytes().chain([0]).take(BCRYPT_BYTES).collect();
+            let [digest @ .., _] = bcrypt::bcrypt(4, [0; 16], &terminated);
+            let encoded = [BCRYPT_BASE64.encode([0; 16]), BCRYPT_BASE64.encode(digest)].concat().replace('=', "");
+            let hash = PasswordHash::parse(&format!("$2a$04${encoded}")).unwrap();
+            assert_eq!(verify(&hash, &(password + typed_suffix)), PasswordVerification { matches: true, needs_rehash });
+        }
+    }
 
     #[test]
     fn foreign_hashes_verify_their_password_and_need_a_rehash() {

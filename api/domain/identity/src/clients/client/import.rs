@@ -65,6 +65,10 @@ pub struct ImportedClient {
     pub registration_tokens: Vec<[u8; 32]>,
 }
 
+pub(super) fn is_supported_redirect(uri: &str) -> bool {
+    uris::is_redirect(uri) && !uri.contains('*')
+}
+
 /// Removes unsupported entries from a list field, and adds a note for each.
 fn retain_supported(
     fields: &mut Map<String, Value>,
@@ -94,7 +98,7 @@ fn adapt_fields(
     let mut notes = Vec::new();
     for name in ["redirect_uris", "post_logout_redirect_uris"] {
         let reason = "it must be exact, and http is allowed only for loopback addresses";
-        retain_supported(&mut fields, name, reason, |uri| uris::is_redirect(uri) && !uri.contains('*'), &mut notes);
+        retain_supported(&mut fields, name, reason, is_supported_redirect, &mut notes);
     }
     let has_redirects =
         fields.get("redirect_uris").and_then(Value::as_array).is_some_and(|entries| !entries.is_empty());
@@ -181,11 +185,11 @@ pub fn create_client(
         (Some(text), _) if text.len() < MIN_SECRET_CHARS => {
             notes.push("its secret is short: rotate it soon".to_owned());
         }
-        (Some(_), _) => {}
         (None, ImportedSecret::Digest(digest)) if !row.needs_plaintext_secret()? => {
             secret::set_digest(tx, &realm.key, &imported.id, &mut row, digest)?;
         }
-        (None, _) => notes.push("needs a new secret: woadctl client rotate-secret".to_owned()),
+        // `list_client_problems` reports the missing secret.
+        _ => {}
     }
     let now = tx.now().0;
     let mut tokens = imported.registration_tokens.iter().map(|digest| digest.to_vec());

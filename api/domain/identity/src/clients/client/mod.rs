@@ -20,6 +20,7 @@ mod forward_auth;
 mod forward_auth_test;
 mod home_page;
 pub(crate) mod import;
+pub(crate) mod import_problems;
 mod indigo_format;
 pub(crate) mod jws;
 pub(super) mod key_set;

@@ -19,6 +19,7 @@ pub use user::{ImportedUser, create_user, diff_user};
 
 pub use crate::authentication::factor::ImportedFactors;
 pub use crate::clients::client::import::{ImportedClient, ImportedSecret, create_client, diff_client};
+pub use crate::clients::client::import_problems::list_client_problems;
 pub use crate::lifecycle::aup::import as aup;
 pub use crate::lifecycle::import_ledger::{ImportLedger, LedgerEntry};
 

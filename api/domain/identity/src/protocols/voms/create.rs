@@ -29,6 +29,11 @@ pub enum CreateVoError {
     /// The cluster already has [`MAX_VOS`] VOs.
     #[error("the cluster has {MAX_VOS} VOs, which is the limit")]
     TooMany,
+    /// Nodes of the previous release cannot read a VO with this name.
+    #[error(
+        "a name with an underscore, or with a label that begins with a digit, is not available until the cluster's upgrade is finalised"
+    )]
+    UpgradeNotFinalised,
     /// A setting has an invalid value.
     #[error(transparent)]
     InvalidSettings(#[from] VoSettingsError),
@@ -41,6 +46,7 @@ impl ClassifiedError for CreateVoError {
             Self::AlreadyExists => (ErrorClass::AlreadyExists, "exists"),
             Self::PortTaken => (ErrorClass::AlreadyExists, "port-taken"),
             Self::TooMany => (ErrorClass::Unprocessable, "too-many-vos"),
+            Self::UpgradeNotFinalised => (ErrorClass::Conflict, "not-yet"),
             Self::InvalidSettings(_) => (ErrorClass::Invalid, "invalid-vo"),
         }
     }
@@ -60,6 +66,10 @@ pub fn create(
     let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
     if realm::get(tx, realm)?.is_none() {
         return fail(CreateVoError::RealmNotFound);
+    }
+    let is_new_label = |label: &str| label.contains('_') || label.starts_with(|first: char| first.is_ascii_digit());
+    if tx.level() < raft_store_core::ClusterLevel::RELEASE_0_4 && name.as_str().split('.').any(is_new_label) {
+        return fail(CreateVoError::UpgradeNotFinalised);
     }
     if super::list(tx)?.len() >= MAX_VOS {
         return fail(CreateVoError::TooMany);

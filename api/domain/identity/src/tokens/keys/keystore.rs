@@ -37,7 +37,7 @@ pub enum KeystoreError {
     #[error("key {0} is neither an RSA nor a P-256 key: remove it from the file")]
     UnsupportedKeyType(Kid),
     /// The key is invalid or too weak.
-    #[error("key {0} is invalid or has fewer than 2048 bits")]
+    #[error("key {0} is invalid or has fewer than 2048 bits: remove it from the file, or replace it on the old server")]
     Unusable(Kid),
 }
 

@@ -115,7 +115,11 @@ fn to_listed_user(lang: Lang, user: SheetUser, order: Option<DateOrder>) -> Resu
         })
     });
     let phones = (0..usize::MAX).map_while(|index| {
-        Some(Phone { value: text(&format!("/phones/{index}/value"))?, kind: text(&format!("/phones/{index}/kind"))?, ..Phone::default() })
+        Some(Phone {
+            value: text(&format!("/phones/{index}/value"))?,
+            kind: text(&format!("/phones/{index}/kind"))?,
+            ..Phone::default()
+        })
     });
     let enterprise = record.get("enterprise").map(|_| EnterpriseAttributes {
         department: text("/enterprise/department").unwrap_or_default(),
@@ -176,9 +180,13 @@ fn describe_sheet_error(lang: Lang, error: &SheetError) -> String {
         SheetError::Workbook => lang.text("import-workbook"),
         SheetError::NotUtf8 => lang.text("import-encoding"),
         SheetError::InvalidFirstLine(error) => describe_row_error(lang, *error),
-        SheetError::MissingHeader { .. } | SheetError::MissingUserNameColumn | SheetError::MappedColumnNotFound(_) => lang.text("import-no-header"),
+        SheetError::MissingHeader { .. } | SheetError::MissingUserNameColumn | SheetError::MappedColumnNotFound(_) => {
+            lang.text("import-no-header")
+        }
         SheetError::TooManyColumns | SheetError::LineTooLong(_) => lang.text("import-too-wide"),
-        SheetError::UnknownStatusColumn(heading) => lang.with("import-unknown-status-column", "column", shorten(heading)),
+        SheetError::UnknownStatusColumn(heading) => {
+            lang.with("import-unknown-status-column", "column", shorten(heading))
+        }
         SheetError::DuplicateColumn(heading) => lang.with("import-duplicate-column", "column", shorten(heading)),
     }
 }

@@ -1,12 +1,15 @@
 //! Imports the database of VOMS Admin, with the same mapping as INDIGO IAM's importer: a role becomes an optional
 //! subgroup of the group in which it is held.
 
+mod inventory;
+mod users;
+
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
 
 use clap::Args;
 use serde_json::{Value, json};
-use woad_admin_api::aup::SetAupRequest;
-use woad_admin_api::import::{ImportRecordKind, ImportedRegistration, ImportedUser};
+use woad_admin_api::import::{ImportRecordKind, ImportedRegistration};
 use woad_admin_api::user::Certificate;
 
 use super::dump::{DatabaseDump, DumpArgs, DumpRow, RowIndex, SourceSchema};
@@ -22,18 +25,25 @@ pub(crate) struct ImportVomsArgs {
     /// attribute, the user name is voms.ID.
     #[arg(long, value_name = "NAME")]
     user_name_attribute: Option<String>,
+    /// File with the text of the AUP, such as the old server's vo-aup.txt. Users keep their signatures.
+    #[arg(long, value_name = "FILE")]
+    aup_text_file: Option<PathBuf>,
+    /// URL at which the AUP is published, instead of the one in the dump. Users keep their signatures.
+    #[arg(long, value_name = "URL")]
+    aup_url: Option<String>,
+    /// Import users who are past their end time, but not suspended, without an end time.
+    #[arg(long)]
+    drop_past_end_times: bool,
 }
 
-/// Tables that are imported, or that are needed to interpret others.
-const IMPORTED_TABLES: &str = "usr certificate ca groups roles m attributes usr_attrs group_attrs role_attrs aup aup_version aup_acc_record admins acl2 \
-    acl2_permissions req requester_info vo_membership_req group_membership_req role_membership_req certificate_request membership_rem_req version";
 /// The bit mask of all ACL permissions.
 const ALL_PERMISSIONS: u64 = 16_383;
 /// The DN prefix of the built-in administrators, which are not users.
 const SYSTEM_ADMIN_PREFIX: &str = "/O=VOMS/O=System/";
 
-const SCHEMA: SourceSchema = SourceSchema {
+pub(super) const SCHEMA: SourceSchema = SourceSchema {
     product: "VOMS Admin",
+    inventory: inventory::INVENTORY,
     required_tables: &[
         ("usr", &["userid", "suspended", "end_time"]),
         ("certificate", &["usr_id", "subject_string", "ca_id", "suspended"]),
@@ -41,7 +51,7 @@ const SCHEMA: SourceSchema = SourceSchema {
         ("groups", &["gid", "dn"]),
         ("m", &["userid", "gid", "rid"]),
     ],
-    should_keep_row: |table, _| IMPORTED_TABLES.split(' ').any(|name| name == table.name()),
+    should_keep_row: |_, _| true,
     has_timestamps: |_| false,
 };
 
@@ -56,6 +66,7 @@ struct VomsDatabase<'a> {
     attributes: RowIndex<'a>,
     /// Certificates by their subject.
     certificates: RowIndex<'a>,
+    now_ms: u64,
 }
 
 /// Returns the plan key of a group, which is based on its FQAN.
@@ -156,6 +167,10 @@ fn add_groups(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
             Err(reason) => plan.reject(row_ref, reason),
         }
     }
+    for role in vo.dump.rows("roles").filter(|role| held_roles.iter().all(|(_, held)| *held != role.text("rid"))) {
+        let reason = "no user holds this role, so no group is created for it";
+        plan.report_row(RowVerdict::LeftBehind, (&role.location("rid"), role.text("role")), reason);
+    }
     let unassigned =
         vo.dump.rows("role_attrs").filter(|row| !held_roles.contains(&(row.text("g_id"), row.text("r_id"))));
     plan.skip_rows("role_attrs", unassigned.count(), "no user holds these roles");
@@ -169,104 +184,6 @@ fn add_groups(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
             &vo.user_key(row.text("userid")),
             &group_key(&fqan),
         );
-    }
-}
-
-/// Adds the acceptable use policy (AUP). Returns the row ID of its active version.
-fn add_aup<'a>(plan: &mut ImportPlan, vo: &VomsDatabase<'a>) -> Option<&'a str> {
-    let version = vo.dump.rows("aup_version").find(|row| row.is_true("active"))?;
-    let days = vo
-        .dump
-        .index_by("aup", "id")
-        .find_first(version.text("aup_id"))
-        .and_then(|aup| u32::try_from(aup.number("reacceptanceperiod")?).ok());
-    let url = version.text("url").to_owned();
-    let text = version.text("text").to_owned();
-    let aup_body = SetAupRequest { url: Some(url), text: Some(text), validity_days: days, ..SetAupRequest::default() };
-    let data = ImportRecordKind::Aup { rules: aup_body, since_ms: version.timestamp_ms("lastforcedreacceptancetime") };
-    plan.add_record((&version.location("id"), "the acceptable use policy"), format!("rules:voms:{}", vo.name), data);
-    Some(version.text("id"))
-}
-
-fn add_users(
-    plan: &mut ImportPlan,
-    vo: &VomsDatabase<'_>,
-    args: &ImportVomsArgs,
-    users_by_label: &BTreeMap<(String, String), String>,
-) {
-    let version = add_aup(plan, vo);
-    let signatures = vo.dump.index_by("aup_acc_record", "usr_id");
-    let certificates = vo.dump.index_by("certificate", "usr_id");
-    let attributes = vo.dump.index_by("usr_attrs", "u_id");
-    let label = format!("voms.{}.id", vo.name);
-    let memberships = vo.dump.index_by("m", "userid");
-    let group_attributes = vo.dump.index_by("group_attrs", "g_id");
-    for row in vo.dump.rows("usr") {
-        let row_id = row.text("userid");
-        let own_attributes = attributes.find_all(row.text("userid"));
-        let preferred_name =
-            own_attributes.iter().find(|entry| Some(vo.attribute_name(**entry)) == args.user_name_attribute.as_deref());
-        let preferred_name = preferred_name.map(|entry| entry.text("a_value")).filter(|name| !name.is_empty());
-        // Attribute certificates contain only the user's own attributes, each name once.
-        let groups = memberships.column_values(row_id, "gid");
-        let mut names = BTreeSet::new();
-        let rows =
-            own_attributes.iter().chain(groups.iter().flat_map(|group| group_attributes.find_all(group))).copied();
-        let attributes = vo.map_attributes(rows.filter(|entry| names.insert(entry.text("a_id"))));
-        let mut labels = vec![json!({ "name": label, "value": row_id })];
-        for (prefix, name, column) in
-            [("hr.cern", "cern_person_id", "orgdb_id"), ("", "voms.suspension", "suspension_reason_code")]
-        {
-            labels.extend(
-                (!row.text(column).is_empty())
-                    .then(|| json!({ "prefix": prefix, "name": name, "value": row.text(column) })),
-            );
-        }
-        let email = row.text("email_address").trim();
-        let phone = row.text("phone_number");
-        let fields = json!({
-            "user_name": preferred_name.map_or_else(|| format!("voms.{row_id}"), str::to_owned), "active": !row.is_true("suspended"),
-            "name": { "given": row.text("name"), "family": row.text("surname") }, "affiliation": row.text("institution"),
-            "emails": (!email.is_empty()).then(|| json!([{ "value": email, "kind": "work", "primary": true }])),
-            "phones": [{ "value": phone }], "addresses": [{ "formatted": row.text("address") }], "attributes": attributes,
-            "labels": labels, "end_time_ms": Some(row.timestamp_ms("end_time")).filter(|end| *end != 0),
-        });
-        let signed = signatures
-            .find_all(row_id)
-            .iter()
-            .filter(|entry| Some(entry.text("aup_version_id")) == version && entry.flag("valid") != Some(false));
-        let user_certificates = certificates
-            .find_all(row_id)
-            .iter()
-            .filter(|entry| !entry.is_true("suspended") || row.is_true("suspended"));
-        let extra = ImportedUser {
-            created_ms: row.timestamp_ms("creation_time"),
-            signed_ms: signed.map(|entry| entry.timestamp_ms("last_acceptance_date")).max().unwrap_or_default(),
-            same_as: users_by_label.get(&(label.clone(), row_id.to_owned())).cloned(),
-            same_as_holder_of: user_certificates.map(|entry| vo.map_certificate(*entry)).collect(),
-            ..ImportedUser::default()
-        };
-        plan.add_user((&row.location("userid"), &vo.user_label(row_id)), &vo.user_key(row_id), fields, extra);
-    }
-    let mut rows: Vec<_> = vo.dump.rows("certificate").collect();
-    rows.sort_by_key(|row| row.number("usr_id"));
-    for row in rows {
-        let row_id = row.text("usr_id");
-        let location = row.location("id");
-        let row_label = format!("{}: {}", vo.user_label(row_id), row.text("subject_string"));
-        // VOMS Admin suspends a user's certificates together with the user, with the same reason code. These become
-        // valid again when the user is resumed.
-        let is_suspended_with_user = |user: DumpRow<'_>| {
-            user.is_true("suspended") && user.text("suspension_reason_code") == row.text("suspension_reason_code")
-        };
-        if row.is_true("suspended") && !vo.users.find_first(row_id).is_some_and(is_suspended_with_user) {
-            plan.reject(
-                (&location, &row_label),
-                format!("the certificate is suspended: {}", row.text("suspended_reason")),
-            );
-        } else {
-            plan.add_certificate((&location, &row_label), &vo.user_key(row_id), vo.map_certificate(row));
-        }
     }
 }
 
@@ -377,6 +294,7 @@ fn add_requests(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
 pub(crate) fn build_plan(
     args: &ImportVomsArgs,
     users_by_label: &BTreeMap<(String, String), String>,
+    now_ms: u64,
 ) -> Result<ImportPlan, CliError> {
     let dump = &args.dump.read(&SCHEMA)?;
     let root = dump.rows("groups").find_map(|row| row.text("dn").strip_prefix('/').filter(|name| !name.contains('/')));
@@ -392,23 +310,19 @@ pub(crate) fn build_plan(
         roles: dump.index_by("roles", "rid"),
         attributes: dump.index_by("attributes", "a_id"),
         certificates: dump.index_by("certificate", "subject_string"),
+        now_ms,
     };
     let mut plan = ImportPlan::default();
-    add_users(&mut plan, &vo, args, users_by_label);
+    if vo.name.contains(|character: char| character.is_ascii_uppercase()) {
+        let reason =
+            "has capitals in its name, which Woad does not allow in a VO, so it cannot issue attribute certificates";
+        plan.report_row(RowVerdict::Urgent, ("the VO", vo.name), reason);
+    }
+    let aup_version = users::add_aup(&mut plan, &vo, args)?;
+    users::add_users(&mut plan, &vo, args, users_by_label, aup_version);
     add_groups(&mut plan, &vo);
     add_administrators(&mut plan, &vo);
     add_requests(&mut plan, &vo);
-    for (name, table) in
-        dump.tables.iter().filter(|(name, _)| !IMPORTED_TABLES.split(' ').any(|imported| imported == *name))
-    {
-        let reason = match name.as_str() {
-            "audit_event" | "audit_event_data" => "keep the dump for as long as you must retain these audit events",
-            "managers" | "managers_groups" => {
-                "these email addresses received email about a group; in Woad, the group's managers do"
-            }
-            _ => "the old server's own bookkeeping",
-        };
-        plan.skip_rows(name, table.total_rows, reason);
-    }
+    SCHEMA.inventory.report_omissions(&mut plan, dump);
     Ok(plan)
 }
