@@ -11,6 +11,7 @@ mod indigo_clients;
 mod indigo_pitfalls;
 mod interrupted;
 mod keycloak;
+mod keycloak_conditions;
 mod keycloak_export;
 mod ldif;
 mod limits;

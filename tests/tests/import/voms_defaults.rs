@@ -31,8 +31,9 @@ async fn expired_members_the_aup_file_and_the_vo_name_come_through() -> Result<(
     let report = fixture.import("voms --dump voms.sql --aup-text-file vo-aup.txt --drop-past-end-times").await?;
     assert!(report.succeeded, "{report:?}");
     assert!(fixture.get_json("/rules").await?["text"].to_string().contains("for research only"));
-    let signature = fixture.get_json("/users/name:voms.1/signature").await?;
-    assert!(signature["signed_ms"].as_u64() > Some(0), "{signature}");
+    let signatures = fixture.get_json("/rules/signatures").await?;
+    let is_signed_by_kai = |entry: &Value| entry["user_name"] == "voms.1" && entry["is_present"] == true;
+    assert!(signatures["signatures"].as_array().is_some_and(|list| list.iter().any(is_signed_by_kai)), "{signatures}");
     let has_end_time = |user: Value| user["end_time_ms"].as_u64() > Some(0);
     assert_eq!([fixture.get_user("voms.1").await?, fixture.get_user("voms.2").await?].map(has_end_time), [false, true]);
     fixture.call("POST", "/vos", &json!({ "name": "lab_1.0", "host": "voms.lab.example", "port": 15_000 })).await?;

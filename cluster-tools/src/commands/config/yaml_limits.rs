@@ -44,7 +44,7 @@ pub(super) fn check(text: &str) -> Result<(), YamlLimitError> {
     let mut open: Vec<(usize, ExpandedSize)> = Vec::new();
     for event in Parser::new_from_str_with_options(text, options) {
         let (event, span) = event.map_err(|error| match error.kind() {
-            ErrorKind::RecursionLimitExceeded { .. } => YamlLimitError::TooDeep(error.marker().line()),
+            ErrorKind::RecursionLimitExceeded => YamlLimitError::TooDeep(error.marker().line()),
             _ => YamlLimitError::Syntax { line: error.marker().line(), column: error.marker().col() + 1 },
         })?;
         let line = span.start.line();

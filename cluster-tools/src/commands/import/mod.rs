@@ -102,7 +102,9 @@ pub(crate) async fn run(operator: &OperatorContext, args: ImportArgs) -> Result<
         ImportCommand::Voms(args) => {
             voms::build_plan(&args.source, &load_voms_user_ids(operator, &options.realm).await?, now_ms)?
         }
-        ImportCommand::Keycloak(args) => keycloak::build_plan(&args.source, &format_cell(&realm, "issuer"))?,
+        ImportCommand::Keycloak(args) => {
+            keycloak::build_plan(&args.source, &options.realm, &format_cell(&realm, "issuer"))?
+        }
         ImportCommand::File(args) => file::build_plan(&args.source)?,
         ImportCommand::Scim(args) => scim::build_plan(&args.source).await?,
     };

@@ -5,15 +5,15 @@ use woad_admin_api::import::{ImportRecordKind, ImportedClient, client_key};
 
 use super::super::plan::prune_empty;
 use super::super::{ImportPlan, RowVerdict};
-use super::{array_field, get_bool, get_field, get_str, get_strs, is_set, unmasked_secret};
+use super::flows::{BROWSER, DIRECT_GRANT, FlowEffect};
+use super::inventory::Omissions;
+use super::{array_field, get_bool, get_field, get_str, get_strs, get_u64, is_set, mappers, roles, unmasked_secret};
 
 /// Keycloak's built-in clients.
 pub(super) const BUILT_IN_CLIENTS: [&str; 6] =
     ["account", "account-console", "admin-cli", "broker", "realm-management", "security-admin-console"];
 /// Prefixes of the scopes that grant privileges in Woad. In Keycloak they were ordinary names.
 const PRIVILEGED_SCOPE_PREFIXES: [&str; 5] = ["iam:", "scim", "registration", "voms:", "proxy:"];
-/// Mappers that Keycloak adds to every client with a service account.
-const DEFAULT_MAPPERS: [&str; 3] = ["Client ID", "Client Host", "Client IP Address"];
 
 fn map_fields(client: &Value, realm: &Value, scopes: &[&str]) -> Result<Value, &'static str> {
     let attributes = get_field(client, "attributes");
@@ -64,7 +64,7 @@ fn map_fields(client: &Value, realm: &Value, scopes: &[&str]) -> Result<Value, &
         "jwks_uri": (has_keys && uses_jwks_url).then(|| get_str(attributes, "jwks.url")), "jwk": (has_keys && !uses_jwks_url).then(|| get_str(attributes, "jwks.string")),
         "code_challenge_method": get_str(attributes, "pkce.code.challenge.method"),
         "id_token_signed_response_alg": get_str(attributes, "id.token.signed.response.alg"),
-        "access_token_validity_seconds": lifetime.or_else(|| realm.get("accessTokenLifespan")?.as_u64()),
+        "access_token_validity_seconds": lifetime.or_else(|| get_u64(realm, "accessTokenLifespan")),
         "reuse_refresh_token": !is_set(realm, "revokeRefreshToken"), "allow_introspection": !is_public,
         "approved_for_everybody": !is_set(client, "consentRequired"),
         "require_pushed_authorization_requests": is_set(attributes, "require.pushed.authorization.requests"),
@@ -73,7 +73,16 @@ fn map_fields(client: &Value, realm: &Value, scopes: &[&str]) -> Result<Value, &
     }))
 }
 
-pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
+/// Evaluates the flows through which a client signs users in.
+fn evaluate_flows(client: &Value, realm: &Value) -> Vec<FlowEffect> {
+    let uses_browser = get_bool(client, "standardFlowEnabled") != Some(false)
+        || is_set(get_field(client, "attributes"), "oauth2.device.authorization.grant.enabled");
+    let bindings = [(&BROWSER, uses_browser), (&DIRECT_GRANT, is_set(client, "directAccessGrantsEnabled"))];
+    let used = bindings.into_iter().filter(|(_, is_used)| *is_used && !is_set(client, "bearerOnly"));
+    used.map(|(binding, _)| FlowEffect::evaluate(realm, client, binding)).collect()
+}
+
+pub(super) fn add_to_plan(plan: &mut ImportPlan, omissions: &mut Omissions, realm: &Value, realm_id: &str) {
     let (built_in, custom): (Vec<_>, Vec<_>) = array_field(realm, "clients")
         .iter()
         .partition(|client| BUILT_IN_CLIENTS.contains(&get_str(client, "clientId")));
@@ -99,21 +108,46 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
                 continue;
             }
         };
-        let mappers = array_field(client, "protocolMappers")
-            .iter()
-            .map(|mapper| get_str(mapper, "name"))
-            .filter(|name| !DEFAULT_MAPPERS.contains(name));
-        let mut dropped: Vec<String> = mappers.map(|name| format!("the claims of its mapper {name}")).collect();
-        dropped.extend(privileged.iter().map(|scope| format!("the scope {scope}, which grants privileges in Woad")));
-        dropped.extend(client.get("authorizationSettings").map(|_| "its authorization policies".to_owned()));
-        dropped.extend(is_set(client, "implicitFlowEnabled").then(|| "the implicit flow".to_owned()));
-        for feature in dropped {
-            plan.report_row(RowVerdict::Altered, row_ref, format!("without {feature}"));
+        omissions.check_members("clients", id, client);
+        omissions.check_members("client attributes", id, get_field(client, "attributes"));
+        mappers::report(omissions, client, realm);
+        for scope in privileged {
+            plan.report_row(
+                RowVerdict::Altered,
+                row_ref,
+                format!("without the scope {scope}, which grants privileges in Woad"),
+            );
+        }
+        let has_full_scope = get_bool(client, "fullScopeAllowed").unwrap_or(!is_set(client, "consentRequired"));
+        for (applies, reason) in [
+            (client.get("authorizationSettings").is_some(), "without its authorization policies"),
+            (is_set(client, "implicitFlowEnabled"), "cannot use the implicit flow"),
+            (
+                !has_full_scope && roles::has_realm_roles(realm),
+                "gets all realm roles of its users, although fullScopeAllowed is off",
+            ),
+        ] {
+            if applies {
+                plan.report_row(RowVerdict::Urgent, row_ref, reason);
+            }
+        }
+        let flows = evaluate_flows(client, realm);
+        let restriction = flows.iter().find_map(|flow| flow.restrictions.first());
+        let is_enabled = get_bool(client, "enabled") != Some(false);
+        if let Some(restriction) = restriction.filter(|_| is_enabled) {
+            let command = shlex::try_join(["woadctl", "client", "resume", realm_id, id]).unwrap_or_default();
+            let reason = format!(
+                "is suspended, because its authentication flow {restriction}; restrict its access as necessary, then: {command}"
+            );
+            plan.report_row(RowVerdict::Urgent, row_ref, reason);
         }
         prune_empty(&mut fields);
-        let Value::Object(fields) = fields else { continue };
+        let Value::Object(mut fields) = fields else { continue };
+        if flows.iter().any(|flow| flow.requires_mfa) {
+            fields.insert("require_second_factor".to_owned(), true.into());
+        }
         let secret = unmasked_secret(get_str(client, "secret"));
-        let disabled = get_bool(client, "enabled") == Some(false);
+        let disabled = !is_enabled || restriction.is_some();
         plan.add_record(
             row_ref,
             client_key(id),

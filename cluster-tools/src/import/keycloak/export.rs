@@ -1,13 +1,13 @@
 //! Reads the files of a Keycloak export. Keycloak writes users to separate files, and the realm file looks complete
 //! without them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-use super::{ImportKeycloakArgs, array_field, get_str};
+use super::{ImportKeycloakArgs, array_field, get_str, placeholders};
 use crate::error::CliError;
 
 /// The maximum size of one file. Keycloak writes 50 users per file unless it is told to write a single one.
@@ -32,7 +32,17 @@ fn read_json(path: &Path) -> Result<Value, CliError> {
         let reason = if is_too_deep { "is nested more than 127 levels deep" } else { "is not valid JSON" };
         file_error(std::io::Error::other(format!("{reason} (line {}, column {})", error.line(), error.column())))
     };
-    serde_json::from_slice(&bytes).map_err(parse_error)
+    let mut content = serde_json::from_slice(&bytes).map_err(parse_error)?;
+    let mut unset = BTreeSet::new();
+    placeholders::fill(&mut content, false, &|name| std::env::var(name).ok(), &mut unset);
+    if !unset.is_empty() {
+        let names = Vec::from_iter(unset).join(", ");
+        return Err(file_error(std::io::Error::other(format!(
+            "has placeholders for environment variables that are not set: {names}. Set them as for Keycloak; sudo \
+             keeps them only with --preserve-env"
+        ))));
+    }
+    Ok(content)
 }
 
 fn file_name(path: &Path) -> String {
@@ -78,7 +88,7 @@ pub(super) fn load(args: &ImportKeycloakArgs) -> Result<RealmExport, CliError> {
     let files = listed.map_err(|source| CliError::File { path: dir.to_owned(), source })?;
     let mut realms = Vec::new();
     for file in if path.is_dir() {
-        files.iter().filter(|file| file_name(file).ends_with("-realm.json")).collect()
+        files.iter().filter(|file| file_name(file).ends_with("realm.json")).collect()
     } else {
         vec![path]
     } {

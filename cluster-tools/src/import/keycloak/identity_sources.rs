@@ -9,6 +9,7 @@ use woad_settings::source_setting::{ISSUER, PRESETS};
 
 use super::super::plan::{RowRef, non_empty_secret};
 use super::super::{ImportPlan, RowVerdict};
+use super::inventory::Omissions;
 use super::{array_field, get_bool, get_field, get_str, is_set, list_components, unmasked_secret};
 
 /// Maximum length of an identity source ID, in characters.
@@ -137,12 +138,14 @@ fn add_directory(plan: &mut ImportPlan, component: &Value) -> String {
     id
 }
 
-pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) -> ImportedSources {
+pub(super) fn add_to_plan(plan: &mut ImportPlan, omissions: &mut Omissions, realm: &Value) -> ImportedSources {
     let mut sources = ImportedSources::default();
     for provider in array_field(realm, "identityProviders") {
-        sources
-            .issuers
-            .extend(add_provider(plan, provider).map(|issuer| (get_str(provider, "alias").to_owned(), issuer)));
+        let alias = get_str(provider, "alias");
+        let Some(issuer) = add_provider(plan, provider) else { continue };
+        sources.issuers.insert(alias.to_owned(), issuer);
+        omissions.check_members("identity providers", alias, provider);
+        omissions.check_members("identity provider settings", alias, get_field(provider, "config"));
     }
     for component in list_components(realm, "org.keycloak.storage.UserStorageProvider") {
         if get_str(component, "providerId") == "ldap" {

@@ -2,7 +2,12 @@
 
 mod clients;
 mod export;
+mod flows;
 mod identity_sources;
+mod inventory;
+mod mappers;
+mod placeholders;
+mod realm_settings;
 mod roles;
 mod users;
 
@@ -22,6 +27,8 @@ use zeroize::Zeroizing;
 use super::{ImportPlan, RowVerdict, redirect_uris};
 use crate::error::CliError;
 use crate::table::array_field;
+use export::RealmExport;
+use inventory::Omissions;
 
 #[derive(Args)]
 pub(crate) struct ImportKeycloakArgs {
@@ -49,9 +56,15 @@ fn get_strs<'a>(object: &'a Value, name: &str) -> Vec<&'a str> {
     array_field(object, name).iter().filter_map(Value::as_str).collect()
 }
 
-/// Reads a boolean field, which may also be written as a string.
+/// Reads a number, which may also be written as a string.
+fn get_u64(object: &Value, name: &str) -> Option<u64> {
+    object.get(name).and_then(Value::as_u64).or_else(|| get_str(object, name).parse().ok())
+}
+
+/// Reads a boolean field, which may also be written as a string. Any other text than `true` is false.
 fn get_bool(object: &Value, name: &str) -> Option<bool> {
-    object.get(name).and_then(Value::as_bool).or_else(|| get_str(object, name).parse().ok())
+    let text = Some(get_str(object, name)).filter(|text| !text.is_empty());
+    object.get(name).and_then(Value::as_bool).or_else(|| Some(text?.eq_ignore_ascii_case("true")))
 }
 
 fn is_set(object: &Value, name: &str) -> bool {
@@ -127,12 +140,17 @@ fn add_signing_keys(plan: &mut ImportPlan, realm: &Value) {
     }
 }
 
-/// Reads the export and builds the import plan. `issuer` is the issuer of the target realm.
+/// Reads the export and builds the import plan. `realm_id` and `issuer` are those of the target realm.
 ///
 /// # Errors
 /// When a file cannot be read or is missing.
-pub(crate) fn build_plan(args: &ImportKeycloakArgs, issuer: &str) -> Result<ImportPlan, CliError> {
-    let export = export::load(args)?;
+pub(crate) fn build_plan(args: &ImportKeycloakArgs, realm_id: &str, issuer: &str) -> Result<ImportPlan, CliError> {
+    let mut plan = plan_export(&export::load(args)?, realm_id, issuer);
+    redirect_uris::replace_wildcards(&mut plan, &args.redirect_uri)?;
+    Ok(plan)
+}
+
+fn plan_export(export: &RealmExport, realm_id: &str, issuer: &str) -> ImportPlan {
     let realm = &export.realm;
     let mut plan = ImportPlan::default();
     let path = format!("/realms/{}", get_str(realm, "realm"));
@@ -151,12 +169,16 @@ pub(crate) fn build_plan(args: &ImportKeycloakArgs, issuer: &str) -> Result<Impo
         );
     }
     add_signing_keys(&mut plan, realm);
+    let mut omissions = Omissions::default();
+    omissions.check_members("realm", "", realm);
+    omissions.check_members("realm attributes", "", get_field(realm, "attributes"));
+    realm_settings::report(&mut plan, realm, realm_id);
     roles::add_to_plan(&mut plan, realm);
-    let sources = identity_sources::add_to_plan(&mut plan, realm);
+    let sources = identity_sources::add_to_plan(&mut plan, &mut omissions, realm);
     let host = reqwest::Url::parse(issuer).ok().and_then(|url| url.host_str().map(str::to_owned)).unwrap_or_default();
-    users::add_to_plan(&mut plan, &export, &sources, &host);
-    clients::add_to_plan(&mut plan, realm);
-    redirect_uris::replace_wildcards(&mut plan, &args.redirect_uri)?;
+    users::add_to_plan(&mut plan, &mut omissions, export, &sources, &host);
+    clients::add_to_plan(&mut plan, &mut omissions, realm, realm_id);
+    omissions.report(&mut plan);
     if export.federated_count != 0 {
         let label = format!("{} users", export.federated_count);
         plan.reject(
@@ -164,5 +186,5 @@ pub(crate) fn build_plan(args: &ImportKeycloakArgs, issuer: &str) -> Result<Impo
             "Keycloak has no account for them: they get one from their directory, with a different id",
         );
     }
-    Ok(plan)
+    plan
 }

@@ -38,6 +38,19 @@ fn collect_role_names(owner: &Value, realm: &str, clients: &str) -> Vec<String> 
     entries.filter_map(|(client, role)| map_role_name(client, role)).collect()
 }
 
+/// Reports the permissions over the realm that an object has in its lists of client roles.
+fn report_realm_management(plan: &mut ImportPlan, row_ref: RowRef<'_>, owner: &Value, clients: &str) {
+    if !get_strs(get_field(owner, clients), "realm-management").is_empty() {
+        plan.reject(row_ref, "its realm management permissions: assign one of Woad's roles with woadctl role grant");
+    }
+}
+
+/// Returns whether the realm has roles of its own, which Woad puts in the tokens of every client.
+pub(super) fn has_realm_roles(realm: &Value) -> bool {
+    let mut names = array_field(get_field(realm, "roles"), "realm").iter().map(|role| get_str(role, "name"));
+    names.any(|name| !BUILT_IN_ROLES.contains(&name) && !name.starts_with(DEFAULT_ROLE_PREFIX))
+}
+
 /// Returns the maximum nesting depth of the roles that a role includes. Included roles must be imported first.
 fn compute_depth(
     role: &str,
@@ -70,6 +83,7 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
             plan.reject(("roles", &name), "role names cannot contain a slash in Woad");
             continue;
         }
+        report_realm_management(plan, ("roles", &name), get_field(role, "composites"), "client");
         let is_foreign =
             |other: &mut String| !client.is_empty() && other.rsplit_once('/').is_none_or(|(owner, _)| owner != client);
         for other in includes.extract_if(.., is_foreign) {
@@ -109,7 +123,14 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
 
 /// Adds the role assignments of the user or group with this key.
 pub(super) fn add_assignments(plan: &mut ImportPlan, (location, holder_name): RowRef<'_>, holder: &Value, key: &str) {
+    report_realm_management(plan, (location, holder_name), holder, "clientRoles");
     for role in collect_role_names(holder, "realmRoles", "clientRoles") {
+        // Keycloak creates a role that a file only assigns.
+        if !role.starts_with(DEFAULT_ROLE_PREFIX) {
+            let kind =
+                ImportRecordKind::AppRole { role: role.clone(), description: String::new(), includes: Vec::new() };
+            plan.add_record((location, &role), format!("role:{role}"), kind);
+        }
         if !role.starts_with(DEFAULT_ROLE_PREFIX) || plan.contains(&format!("role:{role}")) {
             let [user, group] = ["person:", "group:"].map(|kind| key.starts_with(kind).then(|| key.to_owned()));
             plan.add_record(
@@ -123,6 +144,7 @@ pub(super) fn add_assignments(plan: &mut ImportPlan, (location, holder_name): Ro
 
 /// Reports the roles of a client's service account as not imported.
 pub(super) fn report_service_account_roles(plan: &mut ImportPlan, row_ref: RowRef<'_>, account: &Value) {
+    report_realm_management(plan, row_ref, account, "clientRoles");
     for role in collect_role_names(account, "realmRoles", "clientRoles")
         .into_iter()
         .filter(|role| !role.starts_with(DEFAULT_ROLE_PREFIX))

@@ -12,13 +12,24 @@ use super::super::plan::{RowRef, encode_base64, non_empty_secret, parse_typed};
 use super::super::{ImportPlan, RowVerdict};
 use super::export::RealmExport;
 use super::identity_sources::ImportedSources;
+use super::inventory::Omissions;
 use super::{array_field, get_bool, get_field, get_str, get_strs, is_set, roles};
 
 /// Attributes that Keycloak stores for users from a directory.
 const DIRECTORY_ATTRIBUTES: [&str; 5] =
     ["LDAP_ID", "LDAP_ENTRY_DN", "KERBEROS_PRINCIPAL", "createTimestamp", "modifyTimestamp"];
 
-/// Maps attributes. In Woad an attribute has one value, so multiple values are joined with commas.
+/// Formats an attribute, which a handwritten file may give as a single value. In Woad an attribute has one value, so
+/// multiple values are joined with commas.
+fn format_attribute(value: &Value) -> String {
+    match value {
+        Value::Null => String::new(),
+        Value::String(text) => text.clone(),
+        Value::Array(values) => values.iter().map(format_attribute).collect::<Vec<_>>().join(","),
+        other => other.to_string(),
+    }
+}
+
 fn map_attributes(object: &Value) -> Vec<Value> {
     let items = get_field(object, "attributes");
     let names = items
@@ -26,12 +37,13 @@ fn map_attributes(object: &Value) -> Vec<Value> {
         .into_iter()
         .flat_map(|items| items.keys())
         .filter(|name| !DIRECTORY_ATTRIBUTES.contains(&name.as_str()));
-    names.map(|name| json!({ "name": name, "value": get_strs(items, name).join(",") })).collect()
+    names.map(|name| json!({ "name": name, "value": format_attribute(get_field(items, name)) })).collect()
 }
 
 /// Adds groups with all their subgroups, and records their plan keys by path.
 fn add_groups(
     plan: &mut ImportPlan,
+    omissions: &mut Omissions,
     items: &[Value],
     parent_path: &str,
     parent: Option<&str>,
@@ -54,7 +66,8 @@ fn add_groups(
             Err(reason) => plan.reject(("groups", &path), reason),
         }
         roles::add_assignments(plan, ("groups", &path), group, &key);
-        add_groups(plan, array_field(group, "subGroups"), &path, Some(&key), keys);
+        omissions.check_members("groups", &path, group);
+        add_groups(plan, omissions, array_field(group, "subGroups"), &path, Some(&key), keys);
         keys.insert(path, key);
     }
 }
@@ -206,9 +219,24 @@ fn add_user(
     key
 }
 
-pub(super) fn add_to_plan(plan: &mut ImportPlan, export: &RealmExport, sources: &ImportedSources, host: &str) {
+fn describe_lost_action(action: &str) -> String {
+    let remedy = match action {
+        "CONFIGURE_TOTP" | "webauthn-register" => ": add them to one of the realm's --mfa-required-groups",
+        "TERMS_AND_CONDITIONS" | "terms_and_conditions" => ": create an acceptable use policy with woadctl aup create",
+        _ => "",
+    };
+    format!("can sign in without the required action {action}{remedy}")
+}
+
+pub(super) fn add_to_plan(
+    plan: &mut ImportPlan,
+    omissions: &mut Omissions,
+    export: &RealmExport,
+    sources: &ImportedSources,
+    host: &str,
+) {
     let mut keys = BTreeMap::new();
-    add_groups(plan, array_field(&export.realm, "groups"), "", None, &mut keys);
+    add_groups(plan, omissions, array_field(&export.realm, "groups"), "", None, &mut keys);
     for (file, users) in &export.users {
         let (service_accounts, regular_users): (Vec<_>, Vec<_>) =
             users.iter().partition(|user| !get_str(user, "serviceAccountClientId").is_empty());
@@ -224,6 +252,10 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, export: &RealmExport, sources: 
             let name = get_str(user, "username");
             let key = add_user(plan, (file, name), user, &export.realm, host, sources);
             roles::add_assignments(plan, (file, name), user, &key);
+            omissions.check_members("users", name, user);
+            for action in get_strs(user, "requiredActions").into_iter().filter(|action| *action != "UPDATE_PASSWORD") {
+                omissions.add(RowVerdict::Urgent, "users", name, describe_lost_action(action));
+            }
             for path in get_strs(user, "groups") {
                 let group = keys.get(&format!("/{}", path.trim_start_matches('/'))).map_or("group:", String::as_str);
                 plan.add_membership((file, &format!("{name}: {path}")), &key, group);
@@ -240,12 +272,6 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, export: &RealmExport, sources: 
                     ),
                     None => plan.reject(row_ref, "its identity provider was not imported"),
                 }
-            }
-            if !get_strs(get_field(user, "clientRoles"), "realm-management").is_empty() {
-                plan.reject(
-                    (file, name),
-                    "the user's realm management permissions: assign one of Woad's roles with woadctl role grant",
-                );
             }
         }
     }

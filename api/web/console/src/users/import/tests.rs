@@ -125,7 +125,7 @@ async fn export_of_another_product_is_previewed_with_its_unused_columns() {
     assert!(preview.contains_text("These columns will not be imported: city."), "{}", preview.text);
     confirm(&ada, &preview).await;
     let zoe = find_user(&fixture, "zoe@lab.example").unwrap();
-    assert_eq!((zoe.status(), zoe.external_id.as_str()), (UserStatus::Suspended, "7"));
+    assert_eq!((zoe.status().unwrap(), zoe.external_id.as_str()), (UserStatus::Suspended, "7"));
     assert!(paste(&ada, "SamAccountName\nkai").await.contains_text("no status column"));
 }
 

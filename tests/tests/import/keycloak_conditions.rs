@@ -1,0 +1,86 @@
+//! Tests that Keycloak's conditions for signing in are kept or reported, and that no placeholder becomes a secret.
+
+use anyhow::Result;
+use serde_json::{Value, json};
+use woad_tests::{ClientType, PASSWORD, TestApplication};
+
+use crate::fixture::{Fixture, client};
+use crate::keycloak_export::{REDIRECT_URI, SECRET};
+
+fn flow(alias: &str, last_step: &str) -> Value {
+    let steps = ["auth-username-password-form", last_step]
+        .map(|name| json!({ "authenticator": name, "requirement": "REQUIRED" }));
+    json!({ "id": format!("id-{alias}"), "alias": alias, "authenticationExecutions": steps })
+}
+
+fn strict_realm() -> Value {
+    let audience = json!({ "name": "archive", "protocolMapper": "oidc-audience-mapper" });
+    json!({
+        "realm": "x", "browserFlow": "otp", "verifyEmail": true, "passwordPolicy": "length(20) and digits(1)",
+        "defaultGroups": ["/desk"], "ssoSessionMaxLifespan": 7200, "roles": { "realm": [{ "name": "auditor" }] },
+        "authenticationFlows": [flow("otp", "auth-otp-form"), flow("closed", "deny-access-authenticator")],
+        "clientScopes": [{ "name": "data", "protocolMappers": [audience] }],
+        "groups": [{ "name": "desk", "clientRoles": { "realm-management": ["view-users"] } }],
+        "clients": [
+            { "clientId": "wiki", "secret": SECRET, "redirectUris": [REDIRECT_URI], "defaultClientScopes": ["data"] },
+            {
+                "clientId": "books", "secret": SECRET, "redirectUris": [REDIRECT_URI], "fullScopeAllowed": false,
+                "authenticationFlowBindingOverrides": { "browser": "id-closed" },
+            },
+        ],
+        "users": [{
+            "username": "kai", "enabled": true, "requiredActions": ["CONFIGURE_TOTP"], "realmRoles": ["undeclared"],
+            "attributes": { "room": "12" }, "credentials": [{ "type": "password", "value": PASSWORD }],
+        }],
+    })
+}
+
+#[tokio::test]
+async fn password_alone_does_not_open_a_client_whose_flow_asked_for_more() -> Result<()> {
+    let fixture = Fixture::new(1).await?;
+    fixture.write_file("export/realm.json", strict_realm().to_string())?;
+    let report = fixture.import("keycloak --export export").await?;
+    for parts in [
+        ["clients, books", "deny-access-authenticator"],
+        ["clients, books", "fullScopeAllowed"],
+        ["clients, wiki", "mapper archive of the scope data"],
+        ["users, kai", "CONFIGURE_TOTP"],
+        ["realm", "verifyEmail"],
+        ["passwordPolicy", "digits(1)"],
+    ] {
+        report.assert_line("see to this", &parts)?;
+    }
+    report.assert_only_lines("not carried", &["groups, /desk: its realm management"])?;
+    assert_eq!(fixture.get_user("kai").await?["attributes"][0]["value"], "12");
+    assert_eq!(fixture.get_json("/clients/books").await?["active"], false);
+    assert!(fixture.can_sign_in("kai", PASSWORD).await?);
+    let wiki = TestApplication::from_client(client("wiki", SECRET), REDIRECT_URI, ClientType::Confidential);
+    let mut browser = fixture.browser();
+    let page = browser.open(&wiki.authorization_url("openid", &[])).await?;
+    assert!(wiki.extract_code(&browser.log_in(page, "kai", PASSWORD).await?).is_err());
+
+    let lines = report.lines("see to this");
+    let commands: Vec<_> = lines.iter().filter_map(|line| line.split_once("woadctl realm update")).collect();
+    assert_eq!(commands.len(), 4, "{lines:?}");
+    for (_, args) in commands {
+        let output = fixture.woadctl(&format!("realm update {args}")).await?;
+        assert!(output.succeeded, "{args}: {output:?}");
+    }
+    fixture.cluster.finish().await
+}
+
+#[tokio::test]
+async fn placeholders_are_filled_or_the_file_is_rejected() -> Result<()> {
+    let fixture = Fixture::new(1).await?;
+    let job = |id: &str, enabled: &str| json!({ "clientId": id, "secret": "${JOB_SECRET}", "enabled": enabled, "serviceAccountsEnabled": true });
+    let clients = [job("${JOB_ID:job}", "true"), job("paused", "${PAUSED_ENABLED:false}")];
+    fixture.write_file("realm.json", json!({ "realm": "x", "clients": clients }).to_string())?;
+    let args = "keycloak --export realm.json --incomplete";
+    fixture.import(args).await?.assert_aborted("not set: JOB_SECRET")?;
+    fixture.woadctl_command(&format!("import {args} --realm main"))?.env("JOB_SECRET", SECRET).output()?;
+    for (id, secret, is_valid) in [("job", SECRET, true), ("job", "${JOB_SECRET}", false), ("paused", SECRET, false)] {
+        let response = fixture.endpoint().request_token(&client(id, secret), "profile").await?;
+        assert_eq!(response.status == 200, is_valid, "{id}");
+    }
+    fixture.cluster.finish().await
+}
