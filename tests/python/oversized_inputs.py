@@ -20,12 +20,14 @@ def write_ods(path: Path) -> None:
 
 def write_xlsx(path: Path, size_mib: int) -> None:
     """One shared string of this size."""
-    with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
-        with archive.open("xl/sharedStrings.xml", "w") as strings:
-            strings.write(b"<sst><si><t>")
-            for _ in range(size_mib):
-                strings.write(b"x" * MIB)
-            strings.write(b"</t></si></sst>")
+    with (
+        zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive,
+        archive.open("xl/sharedStrings.xml", "w") as strings,
+    ):
+        strings.write(b"<sst><si><t>")
+        for _ in range(size_mib):
+            strings.write(b"x" * MIB)
+        strings.write(b"</t></si></sst>")
 
 
 def main(directory: Path) -> None:
@@ -35,6 +37,7 @@ def main(directory: Path) -> None:
     (directory / "deep.yaml").write_text("groups: " + "[" * 100_000 + "]" * 100_000)
     (directory / "deep.json").write_text("[" * 100_000)
     (directory / "aliases.yaml").write_text(f"- &a {'x' * 100_000}\n" + "- *a\n" * 50_000)
+    (directory / "settings.yaml").write_text("a: &a [" + "{b: 1}, " * 100 + "]\nc: [" + "*a, " * 100 + "]")
     (directory / "line.csv").write_text("user_name,title\nkai," + "x" * 2 * MIB)
     (directory / "line.sql.gz").write_bytes(gzip.compress(b"x" * MIB) * 2048)
 

@@ -248,11 +248,11 @@ impl ImportPlan {
 
     /// Warns if the realm, whose access tokens use this algorithm, would not sign them with the key that services
     /// already trust.
-    pub(crate) fn check_signing_algorithm(&mut self, realm_alg: &str) {
+    pub(crate) fn check_signing_algorithm(&mut self, realm: &str, realm_alg: &str) {
         if let Some(source_alg) = self.source_signing_alg.filter(|source_alg| *source_alg != realm_alg) {
             let reason = format!(
-                "services do not know the key that would sign them: run woadctl realm update --access-token-alg \
-                 {source_alg}"
+                "services do not know the key that would sign them: run woadctl realm update {realm} \
+                 --access-token-alg {source_alg}"
             );
             self.report_row(RowVerdict::Urgent, ("access tokens", realm_alg), reason);
         }

@@ -3,6 +3,7 @@
 
 use std::str::FromStr;
 
+use crate::heading::normalise_heading;
 use crate::status::StatusColumn;
 
 /// The meaning of a column's cells.
@@ -52,7 +53,7 @@ const OWN_COLUMNS: [(&str, &str, SheetColumn); 23] = [
     ("phone", "phonenumber workphone primaryphone officephone", Phone("work")),
     ("mobile", "", Phone("mobile")),
     ("external_id", "", EXTERNAL_ID),
-    ("password", "initialpassword", PASSWORD),
+    ("password", "initialpassword passwort motdepasse", PASSWORD),
     ("end_time", "ends", END_TIME),
     ("id", "", ID),
     ("title", "", Text("title")),
@@ -60,11 +61,15 @@ const OWN_COLUMNS: [(&str, &str, SheetColumn); 23] = [
     ("gender", "", Text("gender")),
     ("birthdate", "birthday dateofbirth", Text("birthdate")),
     ("active", "", Status(StatusColumn::Active)),
-    ("suspended", "disabled blocked blockcredential blocksignin archived deleted", Status(StatusColumn::Suspended)),
+    (
+        "suspended",
+        "disabled blocked blockcredential blocksignin lockedout archived deleted",
+        Status(StatusColumn::Suspended),
+    ),
 ];
 
 /// Further headings, in order of preference. An export may have several of them for one field, beside Woad's own.
-const OTHER_COLUMNS: [(&str, SheetColumn); 20] = [
+const OTHER_COLUMNS: [(&str, SheetColumn); 21] = [
     ("samaccountname", USER_NAME),
     ("userprincipalname", USER_NAME),
     ("uid", USER_NAME),
@@ -79,34 +84,14 @@ const OTHER_COLUMNS: [(&str, SheetColumn); 20] = [
     ("mobilephone", Phone("mobile")),
     ("objectid objectguid", EXTERNAL_ID),
     ("accountexpirationdate", END_TIME),
+    ("accountexpires", END_TIME),
     ("jobtitle employeetitle", Text("title")),
-    ("status accountstatus enabled accountenabled", Status(StatusColumn::Required)),
+    ("status accountstatus enabled accountenabled aktiv actif attivo", Status(StatusColumn::Required)),
     ("newstatus", Status(StatusColumn::Active)),
     ("softdeletiontimestamp deleteddatetime", Status(StatusColumn::DeletionTime)),
     ("useraccountcontrol", Status(StatusColumn::AccountControl)),
     ("passwordhashfunction", SheetColumn::PasswordHashFunction),
 ];
-
-/// The prefixes that Okta puts before the names of profile attributes.
-const OKTA_PREFIXES: [&str; 2] = ["user.", "profile."];
-/// Headings that only another product's export has.
-const EXPORT_HEADINGS: [&str; 4] = ["userprincipalname", "samaccountname", "orgunitpath", "secondemail"];
-
-/// Reduces a heading to its lowercase letters and digits, without a hint such as `[Required]`.
-pub(crate) fn normalise_heading(heading: &str) -> String {
-    let mut name = heading.split('[').next().unwrap_or_default().to_lowercase();
-    for hint in ["(yes/no)", "(required)", "(optional)"] {
-        name = name.replace(hint, "");
-    }
-    let name = OKTA_PREFIXES.iter().find_map(|prefix| name.strip_prefix(prefix)).unwrap_or(&name);
-    name.chars().filter(|character| character.is_alphanumeric()).collect()
-}
-
-/// Returns whether a heading shows that the list was exported by another product.
-pub(crate) fn is_export_heading(heading: &str) -> bool {
-    EXPORT_HEADINGS.contains(&normalise_heading(heading).as_str())
-        || OKTA_PREFIXES.iter().any(|prefix| heading.to_lowercase().starts_with(prefix))
-}
 
 /// Returns the meaning of a heading, and its rank from 1. Of several columns for one field, the lowest rank is used.
 pub(crate) fn find_column(heading: &str) -> Option<(SheetColumn, usize)> {

@@ -8,6 +8,7 @@ use crate::error::RowError;
 pub(super) type CsvRow = (usize, Result<Vec<String>, RowError>);
 
 /// Reads rows one by one.
+#[derive(Clone)]
 pub(super) struct CsvRows<'a> {
     rest: &'a str,
     delimiter: char,

@@ -1,5 +1,8 @@
 //! Parses dates as spreadsheets write them.
 
+use time::OffsetDateTime;
+use time::format_description::well_known::Rfc3339;
+
 /// The order of day and month in dates that end with the year.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum DateOrder {
@@ -31,6 +34,26 @@ pub fn normalise(text: &str, order: Option<DateOrder>) -> Result<String, String>
         None => return Err(format!("{day} is ambiguous: pass --dates dmy or --dates mdy")),
     };
     Ok(format!("{year:04}-{month:02}-{day:02}{}", to_24_hours(time).as_deref().unwrap_or(time)))
+}
+
+/// Returns whether a text starts with a date, in any order.
+pub(crate) fn is_date(text: &str) -> bool {
+    let day = text.split([' ', 'T']).next().unwrap_or_default();
+    let parts = day.split(['.', '/', '-']);
+    parts.clone().count() == 3 && parts.clone().all(|part| part.len() <= 4 && part.parse::<u16>().is_ok())
+}
+
+/// Converts a time in Active Directory's format, 100 ns since 1601, to RFC 3339. Returns an empty text for "never", and
+/// `None` for any other format.
+pub(crate) fn convert_file_time(text: &str) -> Option<String> {
+    const UNIX_EPOCH_SECONDS: i64 = 11_644_473_600;
+    const NEVER: [i64; 2] = [0, i64::MAX];
+    let ticks = text.parse::<i64>().ok()?;
+    if NEVER.contains(&ticks) {
+        return Some(String::new());
+    }
+    let seconds = Some(ticks / 10_000_000 - UNIX_EPOCH_SECONDS).filter(|seconds| *seconds > 0)?;
+    OffsetDateTime::from_unix_timestamp(seconds).ok()?.format(&Rfc3339).ok()
 }
 
 /// Rewrites a time such as ` 1:25:31 PM` as ` 13:25:31`. Returns `None` for any other form.

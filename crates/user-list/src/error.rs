@@ -1,6 +1,9 @@
 //! The reasons why a sheet, or one of its rows, cannot be read. None of them quotes a user's cell, because it may hold
 //! a password.
 
+/// The maximum number of columns. `Get-ADUser -Properties *` writes a few hundred.
+pub(crate) const MAX_COLUMNS: usize = 1024;
+
 /// The reason why a row cannot be read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RowError {
@@ -57,7 +60,7 @@ pub enum SheetError {
     #[error("has no column {0:?}, which --column names")]
     MappedColumnNotFound(String),
     /// The header is too wide.
-    #[error("has more than {} columns", crate::header::MAX_COLUMNS)]
+    #[error("has more than {MAX_COLUMNS} columns")]
     TooManyColumns,
     /// The line with this number is too long.
     #[error("line {0} is longer than 1 MiB")]

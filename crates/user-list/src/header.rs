@@ -2,15 +2,14 @@
 
 use crate::column::{self, ColumnMapping, SheetColumn, column_names, find_column};
 use crate::csv_reader::CsvRows;
-use crate::error::SheetError;
-use crate::status::{self, StatusColumn};
+use crate::error::{MAX_COLUMNS, SheetError};
+use crate::heading::is_export_heading;
+use crate::status::StatusColumn;
 
 /// The cell delimiters, most common first. Spreadsheet programs choose one by locale.
 const DELIMITERS: [char; 3] = [',', ';', '\t'];
 /// The number of rows to search for the header, which may follow a title, comments or blank rows.
 const MAX_SEARCH_ROWS: usize = 10;
-/// The maximum number of columns. `Get-ADUser -Properties *` writes a few hundred.
-pub(crate) const MAX_COLUMNS: usize = 1024;
 /// The prefixes of lines to ignore: comments, and the code fences of text copied from a web page.
 pub(crate) const COMMENT_PREFIXES: [&str; 3] = ["#", "//", "```"];
 
@@ -37,6 +36,12 @@ fn list_meanings(heading: &str, mappings: &[ColumnMapping]) -> Vec<(SheetColumn,
     meanings
 }
 
+/// Returns whether one of the next rows has several values.
+fn has_wider_row(rows: CsvRows<'_>) -> bool {
+    let mut rows = rows.take(MAX_SEARCH_ROWS).filter_map(|(_, cells)| cells.ok());
+    rows.any(|cells| cells.iter().filter(|cell| !cell.is_empty()).count() > 1)
+}
+
 /// Returns whether characters were lost because the text is in another encoding.
 pub(crate) fn is_damaged(cell: &str) -> bool {
     cell.contains(char::REPLACEMENT_CHARACTER)
@@ -49,12 +54,15 @@ impl SheetHeader {
             let meanings = list_meanings(heading, mappings);
             meanings.iter().any(|(column, _)| [column::USER_NAME, SheetColumn::Email].contains(column))
         };
+        let is_user_name =
+            |heading: &String| list_meanings(heading, mappings).iter().any(|(column, _)| *column == column::USER_NAME);
         let mut widest = Vec::new();
         let mut first_error = None;
         for delimiter in DELIMITERS {
             let mut rows = CsvRows::new(text, delimiter);
             let mut after_title = false;
-            for (_, cells) in rows.by_ref().take(MAX_SEARCH_ROWS) {
+            for _ in 0..MAX_SEARCH_ROWS {
+                let Some((_, cells)) = rows.next() else { break };
                 let cells = match cells {
                     Ok(cells) => cells,
                     Err(reason) => {
@@ -74,7 +82,8 @@ impl SheetHeader {
                 // Below a title, a row with a single cell may be a user name instead of a header. A single cell that
                 // contains a delimiter is a whole row, which has been split at the wrong one.
                 let is_plausible = filled > 1 || !(after_title || cells.iter().any(|cell| cell.contains(DELIMITERS)));
-                if is_plausible && cells.iter().filter(|cell| !cell.is_empty()).any(identifies_user) {
+                let is_title = filled == 1 && !cells.iter().any(is_user_name) && has_wider_row(rows.clone());
+                if is_plausible && !is_title && cells.iter().filter(|cell| !cell.is_empty()).any(identifies_user) {
                     return Ok((Self::parse(cells, mappings)?, rows));
                 }
                 if widest.len() < cells.len() {
@@ -108,10 +117,11 @@ impl SheetHeader {
         {
             return Err(SheetError::MappedColumnNotFound(mapping.heading.clone()));
         }
-        let is_export = headings.iter().any(|heading| column::is_export_heading(heading));
+        let is_export = headings.iter().any(|heading| is_export_heading(heading));
         let columns = choose_columns(&headings, mappings, is_export)?;
-        if columns.is_empty() {
-            // A row without any known heading may contain a password, so do not quote it.
+        // A row with hardly any known heading may be a user with their password, so do not quote it.
+        let is_doubtful = columns.len() == 1 && headings.len() > 2 && !is_export && mappings.is_empty();
+        if columns.is_empty() || is_doubtful {
             return Err(SheetError::MissingHeader { supported: column_names().collect::<Vec<_>>().join(", ") });
         }
         let is_unused = |(index, heading): &(usize, &String)| {
@@ -126,14 +136,6 @@ impl SheetHeader {
             |column: &SheetColumn| matches!(column, SheetColumn::Status(kind) if *kind != StatusColumn::DeletionTime);
         self.columns.iter().any(|(_, column)| is_status(column))
     }
-
-    /// Returns whether leaving out the column with this heading might let closed accounts sign in.
-    pub(crate) fn may_close_accounts(&self, heading: &str) -> bool {
-        let has_end_time = self.columns.iter().any(|(_, column)| *column == column::END_TIME);
-        // Exports have many more such columns beside the real status, but a list that is kept by hand does not.
-        (status::suggests_status(heading) && !(self.is_export && self.has_status()))
-            || (status::suggests_end_time(heading) && !has_end_time)
-    }
 }
 
 /// Chooses the column for each field, in the order of the sheet.
@@ -145,6 +147,8 @@ fn choose_columns(
     let mut candidates = Vec::new();
     for (index, heading) in headings.iter().enumerate() {
         for (column, rank) in list_meanings(heading, mappings) {
+            let is_active = column == SheetColumn::Status(StatusColumn::Active) && rank == 1;
+            let column = if is_export && is_active { SheetColumn::Status(StatusColumn::Required) } else { column };
             // Another product's ID need not be a UUID, and is not the `sub` that applications know.
             let is_foreign_id = is_export && column == column::ID && rank != 0;
             candidates.push(if is_foreign_id {

@@ -6,6 +6,7 @@ pub mod date;
 pub mod encoding;
 mod error;
 mod header;
+mod heading;
 pub mod sheet;
 mod status;
 mod user_row;

@@ -6,6 +6,7 @@ use crate::column::ColumnMapping;
 pub use crate::column::column_names;
 use crate::error::{RowError, SheetError};
 use crate::header::{COMMENT_PREFIXES, SheetHeader};
+use crate::status;
 pub use crate::user_row::SheetUser;
 
 /// The maximum length of a line. A node accepts no larger request.
@@ -77,14 +78,17 @@ pub fn read(
         *text = text.replace('\r', "\n");
     }
     let (header, rows) = SheetHeader::find(&text, mappings)?;
-    let mut filled_rows = vec![0; header.unused.len()];
+    // For each unused column, the number of its values, and whether each could be a status or an end time.
+    let mut contents = vec![(0, true); header.unused.len()];
     for (number, cells) in rows {
         match cells {
             // Text copied from a web page may end with a code fence.
             Ok(cells) if cells.iter().all(String::is_empty) || cells == ["```"] => {}
             Ok(cells) => {
-                for (index, count) in header.unused.iter().zip(&mut filled_rows) {
-                    *count += usize::from(cells.get(*index).is_some_and(|cell| !cell.is_empty()));
+                for (index, (count, has_closure_values)) in header.unused.iter().zip(&mut contents) {
+                    let Some(cell) = cells.get(*index).filter(|cell| !cell.is_empty()) else { continue };
+                    *count += 1;
+                    *has_closure_values = *has_closure_values && status::is_closure_value(cell);
                 }
                 visit(number, SheetUser::parse(&header, &cells));
             }
@@ -92,10 +96,11 @@ pub fn read(
         }
     }
     let mut report = SheetReport { lacks_status: header.is_export && !header.has_status(), ..SheetReport::default() };
-    for (index, rows) in header.unused.iter().zip(filled_rows).filter(|(_, rows)| *rows != 0) {
+    for (index, (rows, has_closure_values)) in header.unused.iter().zip(contents).filter(|(_, (rows, _))| *rows != 0) {
         let heading = header.headings.get(*index).filter(|heading| !heading.is_empty());
         let heading = heading.cloned().unwrap_or_else(|| (index + 1).to_string());
-        if header.may_close_accounts(&heading) {
+        // Exports have many other flags and dates.
+        if status::is_closure_heading(&heading) || (has_closure_values && !header.is_export) {
             return Err(SheetError::UnknownStatusColumn(heading));
         }
         report.unused_columns.push(UnusedColumn { heading, rows });

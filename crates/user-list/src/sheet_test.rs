@@ -100,12 +100,39 @@ fn missing_or_unknown_status_never_activates_an_account() {
     assert_eq!(read_one("login,active,deletedDateTime\nkai,yes,2026-01-01", &[]).unwrap()["active"], false);
     assert!(read_with("SamAccountName\nkai", &[]).unwrap().1.lacks_status);
     assert!(!read_with("login,active\nkai,", &[]).unwrap().1.lacks_status);
-    for heading in ["Gesperrt", "Is active?", "Expiry date", "accountExpires", "Anmeldung [accountEnabled]"] {
+    for heading in ["Gesperrt", "Is active?", "Expiry date", "Left", "Anmeldung [accountEnabled]"] {
         let text = format!("login,{heading}\nkai,1");
         assert_eq!(read_with(&text, &[]), Err(SheetError::UnknownStatusColumn(heading.to_owned())));
         assert_eq!(read_one(&text, &[&format!("{heading}=suspended")]).unwrap()["active"], false);
         assert_eq!(read_with(&text, &[&format!("{heading}=skip")]).unwrap().1, SheetReport::default());
     }
+}
+
+#[test]
+fn second_status_column_or_unknown_dates_need_a_decision() {
+    for (text, heading) in [
+        ("SamAccountName,Enabled,Gesperrt\nkai,WAHR,ja", "Gesperrt"),
+        ("login,end_time,Until\nkai,,31.12.2020", "Until"),
+        ("login,State\nkai,disabled\nzoe,", "State"),
+    ] {
+        assert_eq!(read_with(text, &[]), Err(SheetError::UnknownStatusColumn(heading.to_owned())));
+    }
+    assert_eq!(list_unused(&read_with("login,State\nkai,Bavaria", &[]).unwrap().1), ["State"]);
+    assert_eq!(read_one("SamAccountName,Active\nkai,", &[]), Err(RowError::InvalidStatus(2)));
+}
+
+#[test]
+fn end_time_may_be_in_the_format_of_active_directory() {
+    let (rows, _) = read_with("login,accountExpires\na,132223104000000000\nb,0\nc,9223372036854775807", &[]).unwrap();
+    let end_times: Vec<_> = rows.iter().map(|user| &user.as_ref().unwrap()["end_time"]).collect();
+    assert_eq!(json!(end_times), json!(["2020-01-01T00:00:00Z", null, null]));
+}
+
+#[test]
+fn neither_a_user_nor_a_title_is_taken_for_the_header() {
+    assert!(matches!(read_with("kai,account,s3cret\nzoe,b,c", &[]), Err(SheetError::MissingHeader { .. })));
+    assert_eq!(read_one("Email\nlogin,title\nkai,Dr", &[]).unwrap()["user_name"], "kai");
+    assert_eq!(read_one("Email\nkai@lab.example", &[]).unwrap()["user_name"], "kai@lab.example");
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! The columns that decide whether a user can sign in. If a list has several, any one of them can suspend the user.
 
-use crate::column::normalise_heading;
+use crate::heading::normalise_heading;
 
 const TRUE_WORDS: &str = "true yes 1 wahr ja vrai oui vero sì si";
 const FALSE_WORDS: &str = "false no 0 falsch nein faux non falso";
@@ -9,10 +9,13 @@ const ACTIVE_STATES: &str = "active enabled provisioned pendinguseraction recove
 const SUSPENDED_STATES: &str =
     "suspended inactive disabled blocked archived staged lockedout deprovisioned deactivated";
 
-/// Parts of headings that suggest a status column, in the languages of the console.
-const STATUS_HINTS: &str = "status enabled disabled active activated suspend blocked locked deleted aktiv sperr actif statut bloqu attiv stato blocca sospes";
-/// Parts of headings that suggest an end time.
-const END_TIME_HINTS: &str = "expir enddate validuntil leavedate ablauf gültigbis datedefin scadenza";
+/// Parts of headings that suggest a status or an end time, in the languages of the console.
+const CLOSURE_HINTS: &str = "status enabled disabled active activated suspend lock closed terminat deleted aktiv sperr \
+    actif statut bloqu attiv stato blocca sospes expir enddat validto validuntil leavedate austritt ablauf gültigbis \
+    datedefin scadenza";
+/// The columns of exports that have such a part, but only accompany the real status or end time.
+const COMPANION_HEADINGS: [&str; 5] =
+    ["statuschanged", "activated", "accountexpires", "accountlockouttime", "lockouttime"];
 
 /// The bit of Active Directory's `userAccountControl` that disables an account.
 const ACCOUNT_DISABLED: u32 = 2;
@@ -55,18 +58,16 @@ impl StatusColumn {
     }
 }
 
-fn has_hint(heading: &str, hints: &str) -> bool {
+/// Returns whether an unknown heading looks like that of a status or an end time.
+pub(crate) fn is_closure_heading(heading: &str) -> bool {
     // Entra ID's template names the property in brackets, in every language.
     let name = normalise_heading(&heading.replace('[', " "));
-    !["password", "sync"].iter().any(|other| name.contains(other)) && hints.split(' ').any(|hint| name.contains(hint))
+    let is_unrelated =
+        COMPANION_HEADINGS.contains(&name.as_str()) || ["password", "sync"].iter().any(|other| name.contains(other));
+    !is_unrelated && CLOSURE_HINTS.split_whitespace().any(|hint| name.contains(hint))
 }
 
-/// Returns whether an unknown heading looks like that of a status column.
-pub(crate) fn suggests_status(heading: &str) -> bool {
-    has_hint(heading, STATUS_HINTS)
-}
-
-/// Returns whether an unknown heading looks like that of the accounts' end times.
-pub(crate) fn suggests_end_time(heading: &str) -> bool {
-    has_hint(heading, END_TIME_HINTS)
+/// Returns whether a cell could be a status or an end time.
+pub(crate) fn is_closure_value(cell: &str) -> bool {
+    StatusColumn::Active.parse_is_active(cell).is_some() || crate::date::is_date(cell)
 }

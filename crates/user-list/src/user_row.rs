@@ -3,6 +3,7 @@
 use serde_json::{Map, Value, json};
 
 use crate::column::{self, SheetColumn};
+use crate::date;
 use crate::error::RowError;
 use crate::header::{SheetHeader, is_damaged};
 
@@ -65,6 +66,8 @@ impl SheetUser {
             let cell = row.get(*index).map_or("", String::as_str);
             // Downloaded user lists never have passwords, so those cells are never escaped.
             let cell = if *column == column::PASSWORD { cell } else { unescape_formula(cell) };
+            let file_time = (*column == column::END_TIME).then(|| date::convert_file_time(cell)).flatten();
+            let cell = file_time.as_deref().unwrap_or(cell);
             match column {
                 SheetColumn::Status(kind) if !cell.is_empty() || !kind.is_optional() => {
                     let is_active = kind.parse_is_active(cell).ok_or(RowError::InvalidStatus(index + 1))?;

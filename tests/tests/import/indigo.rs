@@ -224,7 +224,7 @@ async fn version_1_14_site_is_imported_through_a_follower() -> Result<()> {
 async fn newest_known_schema_is_imported_with_its_hashed_secrets() -> Result<()> {
     let Some(site) = IndigoFixture::new(3).await? else { return Ok(()) };
     site.database.load_file("indigo-later.sql")?;
-    let extra = ["translation_rule, all 1", "iam_account_authority, mira: ROLE_USER_MANAGER"];
+    let extra = ["translation_rule, 1 row", "iam_account_authority, mira: ROLE_USER_MANAGER"];
     site.import().await?.assert_only_lines("not carried", &[&NOT_IMPORTED[..], &extra].concat())?;
     site.assert_users_imported().await?;
     site.assert_tokens_still_work().await?;

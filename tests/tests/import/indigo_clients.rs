@@ -61,6 +61,8 @@ async fn clients_that_cannot_work_are_reported_until_their_commands_have_run() -
     ] {
         assert_eq!(fixture.get_json(&format!("/clients/{id}")).await?[field], expected, "{id}");
     }
+    let late = fixture.import("indigo --dump iam.sql --redirect-uri wildcard=https://a.example/late").await?;
+    late.assert_line("see to this", &["7, wildcard", "--redirect-uri https://a.example/late"])?;
     for line in fixture.import("indigo --dump iam.sql").await?.lines("see to this") {
         run_commands(&fixture, &line).await?;
     }

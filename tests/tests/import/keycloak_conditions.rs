@@ -70,6 +70,35 @@ async fn password_alone_does_not_open_a_client_whose_flow_asked_for_more() -> Re
 }
 
 #[tokio::test]
+async fn no_client_gets_a_token_or_a_scope_that_keycloak_denied_it() -> Result<()> {
+    let fixture = Fixture::new(1).await?;
+    let job = |id: &str, enabled: Value| {
+        json!({
+            "clientId": id, "secret": SECRET, "enabled": enabled, "serviceAccountsEnabled": true,
+            "standardFlowEnabled": false, "defaultClientScopes": ["profile", "pay"],
+        })
+    };
+    let realm = json!({
+        "realm": "x", "clients": [job("open", true.into()), job("stopped", true.into()), job("blank", "".into()), job("zero", 0.into())],
+        "users": [{ "username": "service-account-stopped", "serviceAccountClientId": "stopped", "enabled": false }],
+        "scopeMappings": [{ "clientScope": "pay", "roles": ["boss"] }],
+        "browserFlow": "closed", "authenticationFlows": [flow("closed", "deny-access-authenticator")],
+    });
+    fixture.write_file("realm.json", realm.to_string())?;
+    let report = fixture.import("keycloak --export realm.json --incomplete").await?;
+    for parts in [["stopped", "service account"], ["open", "scopes pay"], ["browserFlow", "deny-access"]] {
+        report.assert_line("see to this", &parts)?;
+    }
+    for (id, scope) in
+        [("open", "profile"), ("open", "pay"), ("stopped", "profile"), ("blank", "profile"), ("zero", "profile")]
+    {
+        let response = fixture.endpoint().request_token(&client(id, SECRET), scope).await?;
+        assert_eq!(response.status == 200, (id, scope) == ("open", "profile"), "{id}: {scope}");
+    }
+    fixture.cluster.finish().await
+}
+
+#[tokio::test]
 async fn placeholders_are_filled_or_the_file_is_rejected() -> Result<()> {
     let fixture = Fixture::new(1).await?;
     let job = |id: &str, enabled: &str| json!({ "clientId": id, "secret": "${JOB_SECRET}", "enabled": enabled, "serviceAccountsEnabled": true });

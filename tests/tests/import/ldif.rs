@@ -22,7 +22,7 @@ employeeNumber: 42
 mobile: +41 00 000 00 00
 title: Dr
 title: Prof
-loginDisabled: FALSE
+loginDisabled: TRUE
 
 dn: uid=backup,dc=lab
 objectClass: account
@@ -46,7 +46,7 @@ async fn everything_in_a_search_is_imported_or_reported() -> Result<()> {
     report.assert_only_lines("not carried", &["line 20, uid=backup"])?;
     report.assert_only_lines("left behind", &["attribute uidnumber, 1 user", "line 24, cn=printer"])?;
     report.assert_only_lines("altered", &["attribute title"])?;
-    report.assert_only_lines("see to this", &["attribute logindisabled"])?;
+    report.assert_only_lines("see to this", &["attribute logindisabled, kai"])?;
     let kai = fixture.get_user("kai").await?;
     assert_eq!(json!([kai["enterprise"]["employee_number"], kai["phones"][0]["kind"]]), json!(["42", "mobile"]));
     assert_eq!(fixture.list_group_names("kai").await?, "optics");

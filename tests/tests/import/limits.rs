@@ -27,6 +27,7 @@ async fn oversized_inputs_are_rejected_within_512_mib() -> Result<()> {
         ("config plan --realm main --file deep.yaml", "more than 64 levels"),
         ("config plan --realm main --file aliases.yaml", "more than 64 MiB of text"),
         ("config from-indigo deep.yaml", "more than 64 levels"),
+        ("config from-indigo settings.yaml", "more than 2000 settings"),
         ("config from-indigo aliases.yaml", "more than 64 MiB of text"),
     ] {
         let woadctl = fixture.woadctl_command(args)?;

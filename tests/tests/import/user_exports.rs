@@ -53,6 +53,8 @@ async fn exports_are_imported_with_their_status_and_unused_columns_are_reported(
         assert_eq!(fixture.get_user(&format!("{product}-b@lab.example")).await?["active"], false, "{product}");
     }
     assert!(fixture.get_user("ad-a@lab.example").await?["end_time_ms"].as_u64() > Some(0));
+    let report = fixture.import("--file ad").await?;
+    assert!(report.succeeded, "{report:?}");
     fixture.write_file("bare", "SamAccountName,Surname\nkai,Wood\n")?;
     fixture.import("file bare").await?.assert_line("see to this", &["no status column"])?;
     fixture.cluster.finish().await

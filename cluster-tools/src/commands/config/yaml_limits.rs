@@ -1,5 +1,5 @@
 //! Checks the nesting and the expanded size of YAML before it is parsed. The parser that builds the values needs
-//! quadratic time for deep nesting, and copies the content of each alias, so a streaming parser measures the text first.
+//! quadratic time for deep nesting, and copies the content of each alias, so a streaming parser measures it first.
 
 use std::collections::HashMap;
 
@@ -31,8 +31,22 @@ struct ExpandedSize {
     text_bytes: usize,
 }
 
+/// Returns whether a text cannot be expensive to parse, whatever its syntax: it is short, has few brackets, and cannot
+/// have both an anchor and an alias.
+fn is_obviously_small(text: &str) -> bool {
+    text.len() <= 1 << 20 && text.matches(['[', '{']).count() <= 4096 && !(text.contains('&') && text.contains('*'))
+}
+
 /// Checks all documents of a text.
 pub(super) fn check(text: &str) -> Result<(), YamlLimitError> {
+    match measure(text) {
+        // The other parser is more lenient, and explains its errors better.
+        Err(YamlLimitError::Syntax { .. }) if is_obviously_small(text) => Ok(()),
+        result => result,
+    }
+}
+
+fn measure(text: &str) -> Result<(), YamlLimitError> {
     let options = granit_parser::options! {
         bom_inside_document_as_content: true,
         flow_nesting_limit: MAX_DEPTH,
@@ -94,6 +108,14 @@ mod tests {
             assert_eq!(nested(MAX_DEPTH + 1), Err(YamlLimitError::TooDeep(1)));
         }
         assert_eq!(check("a: &a [*a]"), Err(YamlLimitError::TooDeep(1)));
+    }
+
+    #[test]
+    fn syntax_error_hides_nothing_expensive() {
+        assert_eq!(check("a: [-, b]"), Ok(()));
+        for rest in ["b: &b [1]\nc: *b".to_owned(), format!("b: {}", "[".repeat(5000))] {
+            assert!(matches!(check(&format!("a: [-, b]\n{rest}")), Err(YamlLimitError::Syntax { line: 1, .. })));
+        }
     }
 
     #[test]

@@ -87,7 +87,8 @@ pub(crate) async fn run(operator: &OperatorContext, args: ImportLinesArgs) -> Re
     let file = start.as_slice().chain(file);
     let (mut lines, invalid_lines) = if is_sheet == Some(true) {
         let bytes = woad_text_file::read(file, MAX_FILE_BYTES).map_err(file_error)?;
-        let (lines, invalid_lines, report) = sheet::read(&bytes, &args.column).map_err(file_error)?;
+        let (mut lines, invalid_lines, report) = sheet::read(&bytes, &args.column).map_err(file_error)?;
+        sheet::normalise_end_times(&mut lines);
         for column in report.unused_columns {
             print_note(&format!("Warning: {:?}: {}", column.heading, sheet::UNUSED_COLUMN_REASON));
         }

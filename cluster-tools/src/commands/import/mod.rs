@@ -113,7 +113,7 @@ pub(crate) async fn run(operator: &OperatorContext, args: ImportArgs) -> Result<
     }
     let settings = realm.get("settings").unwrap_or(&Value::Null);
     plan.resolve_duplicates(is_true(settings, "email_unique"));
-    plan.check_signing_algorithm(&format_cell(settings, "access_token_alg"));
+    plan.check_signing_algorithm(&options.realm, &format_cell(settings, "access_token_alg"));
     print_note(&plan.summarise());
     let progress = Progress::new(print_note);
     let sender = PlanSender {

@@ -2,8 +2,8 @@
 
 use std::io::{BufRead, Read as _};
 
-/// The maximum size of a statement or line. Dump programs start a new statement after `--net-buffer-length` bytes, which
-/// is 1 MiB by default and at most 16 MiB.
+/// The maximum size of a statement or line. Dump programs start a new statement after `--net-buffer-length` bytes,
+/// which is 1 MiB by default and at most 16 MiB.
 const MAX_STATEMENT_BYTES: usize = 64 << 20;
 
 /// Reads statements one by one.

@@ -5,9 +5,12 @@ use woad_admin_api::import::{ImportRecordKind, ImportedClient, client_key};
 
 use super::super::plan::prune_empty;
 use super::super::{ImportPlan, RowVerdict};
+use super::export::RealmExport;
 use super::flows::{BROWSER, DIRECT_GRANT, FlowEffect};
 use super::inventory::Omissions;
-use super::{array_field, get_bool, get_field, get_str, get_strs, get_u64, is_set, mappers, roles, unmasked_secret};
+use super::{
+    array_field, get_bool, get_field, get_str, get_strs, get_u64, is_enabled, is_set, mappers, roles, unmasked_secret,
+};
 
 /// Keycloak's built-in clients.
 pub(super) const BUILT_IN_CLIENTS: [&str; 6] =
@@ -25,6 +28,14 @@ fn map_fields(client: &Value, realm: &Value, scopes: &[&str]) -> Result<Value, &
         "client-jwt" => "private_key_jwt",
         _ => return Err("its authentication method can't be imported: create it again with woadctl client create"),
     };
+    if !["", "openid-connect"].contains(&get_str(client, "protocol")) {
+        return Err("its protocol is not OpenID Connect");
+    }
+    if method == "private_key_jwt"
+        && ["jwks.url", "jwks.string"].iter().all(|name| get_str(attributes, name).is_empty())
+    {
+        return Err("its key is not a JWKS: create it again with woadctl client create --jwks");
+    }
     if array_field(client, "protocolMappers")
         .iter()
         .any(|mapper| get_str(mapper, "protocolMapper").contains("pairwise"))
@@ -34,6 +45,7 @@ fn map_fields(client: &Value, realm: &Value, scopes: &[&str]) -> Result<Value, &
     let can_request_tokens = !is_set(client, "bearerOnly");
     let grants = [
         ("authorization_code", get_bool(client, "standardFlowEnabled") != Some(false)),
+        ("implicit", is_set(client, "implicitFlowEnabled")),
         ("password", is_set(client, "directAccessGrantsEnabled")),
         ("client_credentials", is_set(client, "serviceAccountsEnabled") && !is_public),
         (
@@ -76,13 +88,18 @@ fn map_fields(client: &Value, realm: &Value, scopes: &[&str]) -> Result<Value, &
 /// Evaluates the flows through which a client signs users in.
 fn evaluate_flows(client: &Value, realm: &Value) -> Vec<FlowEffect> {
     let uses_browser = get_bool(client, "standardFlowEnabled") != Some(false)
+        || is_set(client, "implicitFlowEnabled")
         || is_set(get_field(client, "attributes"), "oauth2.device.authorization.grant.enabled");
     let bindings = [(&BROWSER, uses_browser), (&DIRECT_GRANT, is_set(client, "directAccessGrantsEnabled"))];
     let used = bindings.into_iter().filter(|(_, is_used)| *is_used && !is_set(client, "bearerOnly"));
     used.map(|(binding, _)| FlowEffect::evaluate(realm, client, binding)).collect()
 }
 
-pub(super) fn add_to_plan(plan: &mut ImportPlan, omissions: &mut Omissions, realm: &Value, realm_id: &str) {
+pub(super) fn add_to_plan(plan: &mut ImportPlan, omissions: &mut Omissions, export: &RealmExport, realm_id: &str) {
+    let realm = &export.realm;
+    let disabled_users = export.users.iter().flat_map(|(_, users)| users).filter(|user| !is_enabled(user));
+    let disabled_accounts: Vec<&str> =
+        disabled_users.map(|user| get_str(user, "serviceAccountClientId")).filter(|id| !id.is_empty()).collect();
     let (built_in, custom): (Vec<_>, Vec<_>) = array_field(realm, "clients")
         .iter()
         .partition(|client| BUILT_IN_CLIENTS.contains(&get_str(client, "clientId")));
@@ -97,6 +114,8 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, omissions: &mut Omissions, real
         }
         let chosen = [get_strs(client, "defaultClientScopes"), get_strs(client, "optionalClientScopes")].concat();
         let chosen = if client.get("defaultClientScopes").is_some() { chosen } else { default_scopes.to_vec() };
+        let (limited_scopes, chosen): (Vec<&str>, Vec<&str>) =
+            chosen.into_iter().partition(|scope| roles::is_scope_limited_to_roles(realm, scope));
         let (privileged, scopes): (Vec<&str>, Vec<&str>) = ["openid"]
             .into_iter()
             .chain(chosen)
@@ -118,10 +137,25 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, omissions: &mut Omissions, real
                 format!("without the scope {scope}, which grants privileges in Woad"),
             );
         }
+        let flows = evaluate_flows(client, realm);
+        let requires_mfa = flows.iter().any(|flow| flow.requires_mfa);
+        let has_disabled_account = disabled_accounts.contains(&id);
+        if let Some(Value::Array(grants)) = fields.get_mut("grant_types").filter(|_| has_disabled_account) {
+            grants.retain(|grant| grant != "client_credentials");
+        }
+        let limited_reason = format!(
+            "without the scopes {}, which Keycloak limits to certain roles: add them after creating a scope policy",
+            limited_scopes.join(" ")
+        );
         let has_full_scope = get_bool(client, "fullScopeAllowed").unwrap_or(!is_set(client, "consentRequired"));
         for (applies, reason) in [
             (client.get("authorizationSettings").is_some(), "without its authorization policies"),
-            (is_set(client, "implicitFlowEnabled"), "cannot use the implicit flow"),
+            (!limited_scopes.is_empty(), limited_reason.as_str()),
+            (has_disabled_account, "without client_credentials, because its service account is disabled"),
+            (
+                requires_mfa && is_set(client, "directAccessGrantsEnabled"),
+                "requires a second factor, so it cannot use the password grant",
+            ),
             (
                 !has_full_scope && roles::has_realm_roles(realm),
                 "gets all realm roles of its users, although fullScopeAllowed is off",
@@ -131,9 +165,8 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, omissions: &mut Omissions, real
                 plan.report_row(RowVerdict::Urgent, row_ref, reason);
             }
         }
-        let flows = evaluate_flows(client, realm);
         let restriction = flows.iter().find_map(|flow| flow.restrictions.first());
-        let is_enabled = get_bool(client, "enabled") != Some(false);
+        let is_enabled = is_enabled(client);
         if let Some(restriction) = restriction.filter(|_| is_enabled) {
             let command = shlex::try_join(["woadctl", "client", "resume", realm_id, id]).unwrap_or_default();
             let reason = format!(
@@ -143,7 +176,7 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, omissions: &mut Omissions, real
         }
         prune_empty(&mut fields);
         let Value::Object(mut fields) = fields else { continue };
-        if flows.iter().any(|flow| flow.requires_mfa) {
+        if requires_mfa {
             fields.insert("require_second_factor".to_owned(), true.into());
         }
         let secret = unmasked_secret(get_str(client, "secret"));

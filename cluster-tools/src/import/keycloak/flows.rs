@@ -99,10 +99,10 @@ impl FlowEffect {
                 ("", _) if PASSWORD_STEPS.contains(&name) => self.has_password = true,
                 // `OPTIONAL` is how versions before 8 wrote the condition.
                 ("", _) if FACTOR_STEPS.contains(&name) => {
-                    self.requires_mfa |= !is_optional && step_requirement != "OPTIONAL"
+                    self.requires_mfa |= !is_optional && step_requirement != "OPTIONAL";
                 }
                 ("", _) if requirement.is_empty() && step_requirement == "ALTERNATIVE" => {
-                    self.other_methods.push(name.to_owned())
+                    self.other_methods.push(name.to_owned());
                 }
                 ("", _) => self.restrictions.push(format!("has the step {name}")),
                 (alias, _) => match find_flow(realm, "alias", alias) {

@@ -10,7 +10,7 @@ use woad_settings::source_setting::{ISSUER, PRESETS};
 use super::super::plan::{RowRef, non_empty_secret};
 use super::super::{ImportPlan, RowVerdict};
 use super::inventory::Omissions;
-use super::{array_field, get_bool, get_field, get_str, is_set, list_components, unmasked_secret};
+use super::{array_field, get_field, get_str, is_enabled, is_set, list_components, unmasked_secret};
 
 /// Maximum length of an identity source ID, in characters.
 const MAX_ID_CHARS: usize = 32;
@@ -83,7 +83,7 @@ fn add_provider(plan: &mut ImportPlan, provider: &Value) -> Option<String> {
         && ["", "first broker login"].contains(&get_str(provider, "firstBrokerLoginFlowAlias"));
     let values = [
         ("name", get_str(provider, "displayName")),
-        ("enabled", format_bool(get_bool(provider, "enabled") != Some(false))),
+        ("enabled", format_bool(is_enabled(provider))),
         ("issuer", issuer),
         ("client_id", get_str(config, "clientId")),
         ("client_secret", client_secret.0.as_str()),
@@ -102,7 +102,7 @@ fn add_provider(plan: &mut ImportPlan, provider: &Value) -> Option<String> {
     Some(issuer.to_owned())
 }
 
-fn add_directory(plan: &mut ImportPlan, component: &Value) -> String {
+fn add_directory(plan: &mut ImportPlan, component: &Value, realm_id: &str) -> String {
     let row_ref = ("user federation", get_str(component, "name"));
     let config = get_field(component, "config");
     let classes = get_str(config, "userObjectClasses").split(',').map(str::trim).filter(|class| !class.is_empty());
@@ -111,7 +111,7 @@ fn add_directory(plan: &mut ImportPlan, component: &Value) -> String {
     let password = unmasked_secret(get_str(config, "bindCredential")).unwrap_or_default();
     let name = get_str(config, "usernameLDAPAttribute");
     let values = [
-        ("enabled", format_bool(get_bool(config, "enabled") != Some(false))),
+        ("enabled", format_bool(is_enabled(config))),
         ("servers", get_str(config, "connectionUrl")),
         ("bind_dn", get_str(config, "bindDn")),
         ("bind_password", password.0.as_str()),
@@ -133,12 +133,19 @@ fn add_directory(plan: &mut ImportPlan, component: &Value) -> String {
     plan.report_row(
         RowVerdict::Altered,
         row_ref,
-        format!("without its mappers, and not synchronised: run woadctl source test {id}, then set --sync-every"),
+        format!(
+            "without its mappers, and not synchronised: run woadctl source test {realm_id} {id}, then set --sync-every"
+        ),
     );
     id
 }
 
-pub(super) fn add_to_plan(plan: &mut ImportPlan, omissions: &mut Omissions, realm: &Value) -> ImportedSources {
+pub(super) fn add_to_plan(
+    plan: &mut ImportPlan,
+    omissions: &mut Omissions,
+    realm: &Value,
+    realm_id: &str,
+) -> ImportedSources {
     let mut sources = ImportedSources::default();
     for provider in array_field(realm, "identityProviders") {
         let alias = get_str(provider, "alias");
@@ -149,7 +156,7 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, omissions: &mut Omissions, real
     }
     for component in list_components(realm, "org.keycloak.storage.UserStorageProvider") {
         if get_str(component, "providerId") == "ldap" {
-            sources.directories.insert(get_str(component, "id").to_owned(), add_directory(plan, component));
+            sources.directories.insert(get_str(component, "id").to_owned(), add_directory(plan, component, realm_id));
         } else {
             plan.reject(("user federation", get_str(component, "name")), "only LDAP directories are imported");
         }

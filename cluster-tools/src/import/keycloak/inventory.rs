@@ -9,9 +9,6 @@ use serde_json::Value;
 use crate::import::plan::prune_empty;
 use crate::import::{ImportPlan, RowVerdict};
 
-/// The maximum number of objects that one report line names.
-const MAX_NAMED_OBJECTS: usize = 5;
-
 /// The entries of `members.txt`, by kind of object.
 static KNOWN_MEMBERS: LazyLock<BTreeMap<&str, Vec<&str>>> = LazyLock::new(|| {
     let mut members: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
@@ -65,7 +62,7 @@ impl Omissions {
             let Some(verdict) = judge_member(kind, name, value) else { continue };
             let reason = match verdict {
                 RowVerdict::NotCarried => format!("unknown member {name}"),
-                RowVerdict::Urgent => format!("without {name}, which restricts access in Keycloak"),
+                RowVerdict::Urgent => format!("the restriction {name} is not imported, so Woad does not enforce it"),
                 _ => format!("without {name}, which differs from Keycloak's default"),
             };
             self.add(verdict, kind, object_name, reason);
@@ -73,11 +70,7 @@ impl Omissions {
     }
 
     pub(super) fn report(self, plan: &mut ImportPlan) {
-        for ((verdict, kind, reason), mut names) in self.0 {
-            if names.len() > MAX_NAMED_OBJECTS {
-                let others = names.split_off(MAX_NAMED_OBJECTS).len();
-                names.push(format!("and {others} more"));
-            }
+        for ((verdict, kind, reason), names) in self.0 {
             plan.report_row(verdict, (kind, &names.join(", ")), reason);
         }
     }
@@ -100,7 +93,7 @@ mod tests {
             ("verifyEmail", json!("true"), Some(RowVerdict::Urgent)),
             ("resetCredentialsFlow", json!("reset credentials"), None),
             ("eventsListeners", json!(["jboss-logging", "email"]), Some(RowVerdict::Altered)),
-            ("clientPolicies", json!({ "policies": [] }), None),
+            ("localizationTexts", json!({ "en": {} }), None),
             ("otpPolicyDigits", json!(8), None),
             ("somethingNew", json!([]), None),
             ("somethingNew", json!(false), Some(RowVerdict::NotCarried)),
@@ -114,13 +107,14 @@ mod tests {
         fn unknown_member_is_reported_without_its_value(
             pointer in prop::sample::select(&[
                 "", "/attributes", "/clients/0", "/clients/0/attributes", "/users/0", "/groups/0", "/groups/0/subGroups/0",
-                "/identityProviders/0", "/identityProviders/0/config",
+                "/identityProviders/0", "/identityProviders/0/config", "/roles/realm/0", "/clientScopes/0", "/components",
             ][..]),
             name in "new[A-Za-z.]{1,12}",
             value in prop::sample::select(vec![json!("s3cret"), json!(["s3cret"]), json!({ "a": "s3cret" }), json!(0)]),
         ) {
             let mut realm = json!({
                 "realm": "x", "attributes": {}, "clients": [{ "clientId": "app", "attributes": {} }], "users": [{ "username": "kai" }],
+                "roles": { "realm": [{ "name": "editor" }] }, "clientScopes": [{ "name": "data" }], "components": {},
                 "groups": [{ "name": "a", "subGroups": [{ "name": "b" }] }],
                 "identityProviders": [{ "alias": "google", "providerId": "google", "config": {} }],
             });

@@ -38,7 +38,8 @@ pub(super) fn report(omissions: &mut Omissions, client: &Value, realm: &Value) {
         omissions.add(RowVerdict::Urgent, "clients", id, reason);
     };
     for mapper in array_field(client, "protocolMappers") {
-        if !DEFAULT_MAPPERS.contains(&get_str(mapper, "name")) {
+        let is_session_note = get_str(mapper, "protocolMapper") == "oidc-usersessionmodel-note-mapper";
+        if !(is_session_note && DEFAULT_MAPPERS.contains(&get_str(mapper, "name"))) {
             report(mapper, "");
         }
     }

@@ -67,6 +67,11 @@ fn get_bool(object: &Value, name: &str) -> Option<bool> {
     object.get(name).and_then(Value::as_bool).or_else(|| Some(text?.eq_ignore_ascii_case("true")))
 }
 
+/// Returns whether an object is enabled, which it is by default. An unreadable value disables it.
+fn is_enabled(object: &Value) -> bool {
+    get_field(object, "enabled").is_null() || is_set(object, "enabled")
+}
+
 fn is_set(object: &Value, name: &str) -> bool {
     get_bool(object, name) == Some(true)
 }
@@ -172,12 +177,16 @@ fn plan_export(export: &RealmExport, realm_id: &str, issuer: &str) -> ImportPlan
     let mut omissions = Omissions::default();
     omissions.check_members("realm", "", realm);
     omissions.check_members("realm attributes", "", get_field(realm, "attributes"));
+    omissions.check_members("components", "", get_field(realm, "components"));
+    for scope in array_field(realm, "clientScopes") {
+        omissions.check_members("client scopes", get_str(scope, "name"), scope);
+    }
     realm_settings::report(&mut plan, realm, realm_id);
-    roles::add_to_plan(&mut plan, realm);
-    let sources = identity_sources::add_to_plan(&mut plan, &mut omissions, realm);
+    roles::add_to_plan(&mut plan, &mut omissions, realm);
+    let sources = identity_sources::add_to_plan(&mut plan, &mut omissions, realm, realm_id);
     let host = reqwest::Url::parse(issuer).ok().and_then(|url| url.host_str().map(str::to_owned)).unwrap_or_default();
     users::add_to_plan(&mut plan, &mut omissions, export, &sources, &host);
-    clients::add_to_plan(&mut plan, &mut omissions, realm, realm_id);
+    clients::add_to_plan(&mut plan, &mut omissions, export, realm_id);
     omissions.report(&mut plan);
     if export.federated_count != 0 {
         let label = format!("{} users", export.federated_count);

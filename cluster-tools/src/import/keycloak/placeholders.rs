@@ -9,6 +9,8 @@ use serde_json::Value;
 
 /// The members that hold a secret. `value` is that of a password in plain text.
 const SECRET_MEMBERS: [&str; 5] = ["secret", "clientSecret", "bindCredential", "password", "value"];
+/// The members that users can edit, and through which they could otherwise read the operator's variables.
+const PROFILE_MEMBERS: [&str; 4] = ["firstName", "lastName", "attributes", "federatedIdentities"];
 /// The prefix of the variables that hold the credentials of `woadctl` itself. A file must not be able to copy them.
 const OWN_VARIABLE_PREFIX: &str = "WOAD_";
 
@@ -34,7 +36,8 @@ fn fill_text(
     {
         filled.push_str(before);
         let name = placeholder.split(':').next().unwrap_or_default();
-        let is_variable = name.starts_with("env.") || !name.contains(char::is_lowercase);
+        let is_variable =
+            name.starts_with("env.") || (name.contains(char::is_uppercase) && !name.contains(char::is_lowercase));
         // A secret in a vault counts as masked.
         let must_be_filled = is_variable || (is_secret && !text.starts_with("${vault."));
         if let Some(value) = resolve(placeholder, lookup).filter(|_| must_be_filled) {
@@ -62,8 +65,11 @@ pub(super) fn fill(
         Value::String(text) if text.contains("${") => *text = fill_text(text, is_secret, lookup, unset),
         Value::Array(items) => items.iter_mut().for_each(|item| fill(item, is_secret, lookup, unset)),
         Value::Object(members) => {
+            let is_user = members.contains_key("username");
             for (name, mut member) in std::mem::take(members) {
-                fill(&mut member, SECRET_MEMBERS.contains(&name.as_str()), lookup, unset);
+                if name != "userLabel" && !(is_user && PROFILE_MEMBERS.contains(&name.as_str())) {
+                    fill(&mut member, SECRET_MEMBERS.contains(&name.as_str()), lookup, unset);
+                }
                 members.insert(fill_text(&name, false, lookup, unset), member);
             }
         }
@@ -89,6 +95,8 @@ mod tests {
         let kept =
             json!({ "name": "${username}", "rootUrl": "${authBaseUrl}", "secret": "${vault.app}", "text": "${" });
         assert_eq!(fill_all(kept.clone()), (kept, Vec::new()));
+        let user = json!({ "username": "kai", "lastName": "${HOST}", "attributes": { "price": ["${PRICE}"] } });
+        assert_eq!(fill_all(user.clone()), (user, Vec::new()));
         let variables = json!({ "${HOST}": ["${HOST}:${PORT:80}/${env.HOST}", "${OTHER,HOST}"] });
         assert_eq!(fill_all(variables), (json!({ "h": ["h:80/h", "h"] }), Vec::new()));
     }

@@ -4,7 +4,7 @@
 use serde_json::Value;
 
 use super::flows::{BROWSER, FlowEffect};
-use super::{array_field, get_bool, get_str, get_strs, get_u64, is_set};
+use super::{array_field, get_bool, get_field, get_str, get_strs, get_u64, is_set};
 use crate::import::{ImportPlan, RowVerdict};
 
 /// The members for the lifetime of sessions, with their defaults in seconds and the options that replace them.
@@ -25,8 +25,19 @@ pub(super) fn report(plan: &mut ImportPlan, realm: &Value, realm_id: &str) {
         let command = suggest("--mfa-required-for", "all-users");
         require_action(
             "browserFlow",
-            format!("the imported clients require a second factor, but the rule for all others {command}"),
+            format!("the imported clients that use it require a second factor, but the rule for all others {command}"),
         );
+    }
+    if let Some(restriction) = flow.restrictions.first() {
+        require_action(
+            "browserFlow",
+            format!("{restriction}, but every imported user can sign in to Woad with their password"),
+        );
+    }
+    for policy in
+        array_field(get_field(realm, "clientPolicies"), "policies").iter().filter(|policy| is_set(policy, "enabled"))
+    {
+        require_action("clientPolicies", format!("the policy {} is not imported", get_str(policy, "name")));
     }
     for (member, default, option) in SESSION_MEMBERS {
         if let Some(seconds) = get_u64(realm, member).filter(|seconds| *seconds != default) {
@@ -43,7 +54,10 @@ pub(super) fn report(plan: &mut ImportPlan, realm: &Value, realm_id: &str) {
             ("length", length) => require_action("passwordPolicy", suggest("--password-min-length", length)),
             (name, _) if HASH_POLICIES.contains(&name) => {}
             _ => {
-                require_action("passwordPolicy", format!("{policy} is not imported; --password-pattern may replace it"))
+                require_action(
+                    "passwordPolicy",
+                    format!("{policy} is not imported; --password-pattern may replace it"),
+                );
             }
         }
     }

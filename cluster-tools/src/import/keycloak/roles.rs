@@ -8,6 +8,7 @@ use woad_admin_api::import::ImportRecordKind;
 use super::super::plan::RowRef;
 use super::super::{ImportPlan, RowVerdict};
 use super::clients::BUILT_IN_CLIENTS;
+use super::inventory::Omissions;
 use super::{array_field, get_field, get_str, get_strs};
 
 /// Roles that Keycloak assigns to every user for its own purposes.
@@ -45,6 +46,16 @@ fn report_realm_management(plan: &mut ImportPlan, row_ref: RowRef<'_>, owner: &V
     }
 }
 
+/// Returns whether Keycloak grants a client scope only to the holders of certain roles. Every user has the role that
+/// `offline_access` needs.
+pub(super) fn is_scope_limited_to_roles(realm: &Value, scope: &str) -> bool {
+    let by_client =
+        get_field(realm, "clientScopeMappings").as_object().into_iter().flat_map(|clients| clients.values());
+    let mut mappings =
+        array_field(realm, "scopeMappings").iter().chain(by_client.filter_map(Value::as_array).flatten());
+    mappings.any(|mapping| get_str(mapping, "clientScope") == scope && get_strs(mapping, "roles") != ["offline_access"])
+}
+
 /// Returns whether the realm has roles of its own, which Woad puts in the tokens of every client.
 pub(super) fn has_realm_roles(realm: &Value) -> bool {
     let mut names = array_field(get_field(realm, "roles"), "realm").iter().map(|role| get_str(role, "name"));
@@ -69,7 +80,7 @@ fn compute_depth(
     max_depth
 }
 
-pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
+pub(super) fn add_to_plan(plan: &mut ImportPlan, omissions: &mut Omissions, realm: &Value) {
     let roles = get_field(realm, "roles");
     let mut entries = BTreeMap::new();
     let client_roles = get_field(roles, "client").as_object().into_iter().flatten();
@@ -78,6 +89,7 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
     });
     for (client, role) in array_field(roles, "realm").iter().map(|role| ("", role)).chain(client_roles) {
         let Some(name) = map_role_name(client, get_str(role, "name")) else { continue };
+        omissions.check_members("roles", &name, role);
         let mut includes = collect_role_names(get_field(role, "composites"), "realm", "client");
         if get_str(role, "name").contains('/') {
             plan.reject(("roles", &name), "role names cannot contain a slash in Woad");

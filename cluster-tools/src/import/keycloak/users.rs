@@ -246,6 +246,16 @@ pub(super) fn add_to_plan(
             "service accounts of clients: in Woad, the subject of their tokens is the client ID",
         );
         for account in service_accounts {
+            let name = get_str(account, "username");
+            omissions.check_members("users", name, account);
+            if !array_field(account, "groups").is_empty() || !map_attributes(account).is_empty() {
+                omissions.add(
+                    RowVerdict::Altered,
+                    "service accounts",
+                    name,
+                    "without groups and attributes".to_owned(),
+                );
+            }
             roles::report_service_account_roles(plan, (file, get_str(account, "username")), account);
         }
         for user in regular_users {

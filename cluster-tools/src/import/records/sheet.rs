@@ -3,9 +3,9 @@
 use std::io;
 
 use serde_json::{Map, Value};
-use woad_user_list::ColumnMapping;
 pub(crate) use woad_user_list::sheet::is_sheet;
 use woad_user_list::sheet::{self, SheetReport, SheetUser};
+use woad_user_list::{ColumnMapping, date};
 
 use super::record_line::{InvalidLine, RecordKind, RecordLine};
 
@@ -31,6 +31,20 @@ pub(crate) fn read(
     });
     let report = result.map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error.to_string()))?;
     Ok((lines, invalid_lines, report))
+}
+
+/// Rewrites the end times that are unambiguous in the form that `woadctl import --file` accepts.
+pub(crate) fn normalise_end_times(lines: &mut [RecordLine]) {
+    for line in lines {
+        let mut record = line.record();
+        let field = if line.kind == RecordKind::User { "end_time" } else { "ends" };
+        if let Some(Value::String(text)) = record.get_mut(field)
+            && let Ok(normalised) = date::normalise(text, None)
+        {
+            *text = normalised;
+            *line = RecordLine::new(line.number, line.kind, record);
+        }
+    }
 }
 
 /// Converts a row to a user record, and a membership record for each group.
@@ -134,7 +148,7 @@ mod tests {
     #[test]
     fn sheet_data_is_never_dropped_silently() {
         for (text, expected_error) in [
-            ("user_name,locked out\na,1\n", "has the unknown column \"locked out\""),
+            ("user_name,closed\na,1\n", "has the unknown column \"closed\""),
             ("login,user name\na,b\n", "two columns for the same"),
             ("given,family\na,b\n", "no column user_name"),
             ("login,Gr\u{fffd}\u{fffd}e\na,b\n", "is not UTF-8"),

@@ -66,11 +66,14 @@ fn is_expired_but_active(row: DumpRow<'_>, now_ms: u64) -> bool {
 fn report_expired_users(plan: &mut ImportPlan, vo: &VomsDatabase<'_>, args: &ImportVomsArgs) {
     let count = vo.dump.rows("usr").filter(|row| is_expired_but_active(*row, vo.now_ms)).count();
     let (verdict, reason) = if args.drop_past_end_times {
-        (RowVerdict::Altered, "without their end times, which have passed")
+        (
+            RowVerdict::Altered,
+            "without the end time, which has passed, unless an earlier run imported it: woadctl user set-end-time removes that",
+        )
     } else {
         (
             RowVerdict::Urgent,
-            "are past their end times but not suspended, and get no attribute certificates from Woad. If they should, \
+            "past the end time but not suspended, so Woad issues no attribute certificates. If it should, \
              pass --drop-past-end-times in the first real run",
         )
     };

@@ -11,6 +11,8 @@ use super::yaml::{self, YamlEntry};
 use crate::error::CliError;
 use crate::input;
 
+/// The maximum number of settings in YAML files. INDIGO IAM has a few hundred, and each is compared with all others.
+const MAX_YAML_SETTINGS: usize = 2000;
 /// The maximum depth of files embedded in other files. Deeper ones are ignored.
 const MAX_NESTING: usize = 3;
 /// The maximum number of references to follow for one value. More are treated as a cycle.
@@ -67,7 +69,11 @@ impl IndigoConfig {
             }
             return Ok(());
         }
-        for yaml_entry in yaml::parse(text).map_err(|error| error.to_string())? {
+        let yaml_entries = yaml::parse(text).map_err(|error| error.to_string())?;
+        if self.entries.len() + yaml_entries.len() > MAX_YAML_SETTINGS {
+            return Err(format!("has more than {MAX_YAML_SETTINGS} settings"));
+        }
+        for yaml_entry in yaml_entries {
             match yaml_entry {
                 YamlEntry::Variable(name, value) => self.push(name, value, location.clone()),
                 YamlEntry::Property(name, value) => self.push(name, escape_literal(&value), location.clone()),

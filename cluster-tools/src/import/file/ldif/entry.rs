@@ -53,8 +53,10 @@ impl LdifEntry {
     }
 
     fn add_line(&mut self, line: &str) {
-        let Some((name, value)) = line.split_once(':') else {
-            self.error = Some("one of its lines has no colon");
+        // The report quotes names, so a mistyped line must not pass its value off as one.
+        let is_name = |name: &str| name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.;=*".contains(&byte));
+        let Some((name, value)) = line.split_once(':').filter(|(name, _)| is_name(name)) else {
+            self.error = self.error.or(Some("one of its lines does not begin with an attribute name and a colon"));
             return;
         };
         let value = match value.strip_prefix(':').map(|encoded| BASE64_STANDARD.decode(encoded.trim())) {

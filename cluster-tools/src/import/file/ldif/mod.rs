@@ -52,17 +52,40 @@ impl LdifEntry {
     }
 }
 
+/// Returns whether a password is locked in the way of `passwd -l`, by a `!` before its hash.
+fn is_locked_hash(password: &str) -> bool {
+    let after_scheme = password.strip_prefix('{').and_then(|rest| rest.split_once('}'));
+    after_scheme.map_or(password.starts_with("!{") || password.starts_with("!$"), |(_, hash)| hash.starts_with('!'))
+}
+
+/// Returns whether a user is locked, and their end time in ms. Returns `None` if one of the values is invalid.
+fn parse_status(entry: &LdifEntry) -> Option<(bool, Option<u64>)> {
+    let number = |name, default| {
+        if entry.has(name) { entry.first_value(&[name]).trim().parse::<i64>().ok() } else { Some(default) }
+    };
+    let has_lock = match entry.first_value(&["nsaccountlock"]).trim().to_ascii_lowercase().as_str() {
+        "true" => true,
+        "false" | "" => false,
+        _ => return None,
+    };
+    let is_locked = has_lock
+        || entry.has("pwdaccountlockedtime")
+        || number("useraccountcontrol", 0)? & 2 != 0
+        || is_locked_hash(entry.first_value(&["userpassword"]))
+        || entry.all_values("nsroledn").iter().any(|role| role.to_lowercase().contains("disabledrole"));
+    let windows_end = Some(number("accountexpires", 0)?)
+        .filter(|file_time| (1..i64::MAX).contains(file_time))
+        .map(|file_time| (file_time.unsigned_abs() / 10_000).saturating_sub(WINDOWS_EPOCH_MS));
+    let shadow_end = u64::try_from(number("shadowexpire", -1)?).ok().map(|days| days.saturating_mul(DAY_MS));
+    Some((is_locked, windows_end.into_iter().chain(shadow_end).min()))
+}
+
 fn add_user(plan: &mut ImportPlan, row_ref: RowRef<'_>, entry: &LdifEntry) {
-    let number_attribute = |name| entry.first_value(&[name]).parse::<u64>().ok();
-    let is_locked = !entry.all_values("pwdaccountlockedtime").is_empty()
-        || entry.first_value(&["nsaccountlock"]).eq_ignore_ascii_case("true")
-        || number_attribute("useraccountcontrol").is_some_and(|bits| bits & 2 != 0);
-    let windows_expiry =
-        number_attribute("accountexpires").filter(|file_time| (1..i64::MAX.unsigned_abs()).contains(file_time));
-    let end = windows_expiry
-        .map(|file_time| (file_time / 10_000).saturating_sub(WINDOWS_EPOCH_MS))
-        .or(number_attribute("shadowexpire").map(|days| days.saturating_mul(DAY_MS)));
-    let password = entry.first_value(&["userpassword"]);
+    let Some((is_locked, end)) = parse_status(entry) else {
+        return plan.reject(row_ref, "nsAccountLock, userAccountControl, accountExpires or shadowExpire is invalid");
+    };
+    let password =
+        Some(entry.first_value(&["userpassword"])).filter(|password| !is_locked_hash(password)).unwrap_or_default();
     let is_hash = password.starts_with('{');
     let id = Some(entry.first_value(&["entryuuid"])).filter(|id| is_uuid(id));
     let emails: Vec<_> = entry
@@ -78,10 +101,14 @@ fn add_user(plan: &mut ImportPlan, row_ref: RowRef<'_>, entry: &LdifEntry) {
         })
         .collect();
     let fields = json!({
-        "id": id, "user_name": entry.user_name(), "active": !is_locked, "end_time_ms": end.map(|end| end.max(1)), "emails": emails,
-        "name": { "given": entry.first_value(&["givenname"]), "family": entry.first_value(&["sn"]) }, "display_name": entry.first_value(&["displayname", "cn"]),
-        "enterprise": { "employee_number": entry.first_value(&["employeenumber", "employeeid"]), "department": entry.first_value(&["department"]) },
-        "phones": phones, "title": entry.first_value(&["title"]), "affiliation": entry.first_value(&["o", "company"]),
+        "id": id, "user_name": entry.user_name(), "active": !is_locked, "end_time_ms": end.map(|end| end.max(1)),
+        "name": { "given": entry.first_value(&["givenname"]), "family": entry.first_value(&["sn"]) },
+        "display_name": entry.first_value(&["displayname", "cn"]), "emails": emails, "phones": phones,
+        "enterprise": {
+            "employee_number": entry.first_value(&["employeenumber", "employeeid"]),
+            "department": entry.first_value(&["department"]),
+        },
+        "title": entry.first_value(&["title"]), "affiliation": entry.first_value(&["o", "company"]),
         "preferred_language": entry.first_value(&["preferredlanguage"]), "password": (!is_hash).then_some(password),
     });
     let same_as = Some(id.map_or_else(|| format!("name:{}", entry.user_name()), str::to_owned));
@@ -203,4 +230,27 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, text: &str) -> Result<(), LdifE
     }
     unused.report(plan);
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn locks_and_end_times_are_read_or_rejected() {
+        for (lines, expected) in [
+            ("nsAccountLock: TRUE ", Some((true, None))),
+            ("nsAccountLock: maybe", None),
+            ("userAccountControl: 514 ", Some((true, None))),
+            ("userAccountControl: disabled", None),
+            ("userPassword: {CRYPT}!$6$x", Some((true, None))),
+            ("userPassword: !{SSHA}x", Some((true, None))),
+            ("userPassword: !plain\nshadowExpire: -1", Some((false, None))),
+            ("nsRoleDN: cn=nsManagedDisabledRole,dc=lab", Some((true, None))),
+            ("accountExpires: 140000000000000000\nshadowExpire: 100 ", Some((false, Some(100 * DAY_MS)))),
+        ] {
+            assert_eq!(parse_status(&entry::parse(&format!("dn: uid=kai\n{lines}")).unwrap()[0]), expected, "{lines}");
+        }
+        assert!(entry::parse("dn: uid=kai\nuserPassword s3cret: x").unwrap()[0].error.is_some());
+    }
 }

@@ -40,9 +40,20 @@ const HARMLESS_ATTRIBUTES: &str = "dn version changetype objectclass structuralo
 /// Parts of the names of attributes by which other directories close an account.
 const STATUS_HINTS: [&str; 7] = ["lock", "disable", "inactive", "expir", "endtime", "acctflags", "status"];
 
-/// The number of entries that lose values, by kind of entry and attribute, and by whether one value is imported.
+/// Returns whether an attribute that is not imported may close an account.
+fn may_close_account(name: &str, values: &[String]) -> bool {
+    let is_off = |value: &String| ["0", "-1", "false"].iter().any(|off| off.eq_ignore_ascii_case(value.trim()));
+    !name.contains("password") && STATUS_HINTS.iter().any(|hint| name.contains(hint)) && !values.iter().all(is_off)
+}
+
+/// The attributes that lose values.
 #[derive(Default)]
-pub(super) struct UnusedAttributes(BTreeMap<(&'static str, String, bool), usize>);
+pub(super) struct UnusedAttributes {
+    /// The number of entries, by kind of entry and attribute, and by whether one value is imported.
+    counts: BTreeMap<(&'static str, String, bool), usize>,
+    /// The names of the users, by the attribute that may close their accounts.
+    possibly_closed: BTreeMap<String, Vec<String>>,
+}
 
 impl UnusedAttributes {
     pub(super) fn add(&mut self, entry: &LdifEntry, imported: &ImportedAttributes) {
@@ -52,20 +63,26 @@ impl UnusedAttributes {
                 |names: &str| names.split('|').find(|alternative| entry.has(alternative)) == Some(name.as_str());
             let is_single_valued = imported.single_valued.split(' ').any(is_read);
             let is_complete = is_listed(imported.multi_valued) || (is_single_valued && values.len() == 1);
-            if !is_complete && !is_listed(HARMLESS_ATTRIBUTES) {
-                *self.0.entry((imported.kind, name.clone(), is_single_valued)).or_default() += 1;
+            if is_complete || is_listed(HARMLESS_ATTRIBUTES) {
+                continue;
+            }
+            if entry.is_user() && may_close_account(name, values) {
+                self.possibly_closed.entry(name.clone()).or_default().push(entry.user_name().to_owned());
+            } else {
+                *self.counts.entry((imported.kind, name.clone(), is_single_valued)).or_default() += 1;
             }
         }
     }
 
     pub(super) fn report(self, plan: &mut ImportPlan) {
-        for ((kind, name, is_single_valued), count) in self.0 {
+        for (name, users) in self.possibly_closed {
+            let reason = "this attribute is not imported, but may close accounts: check these users";
+            plan.report_row(RowVerdict::Urgent, (&format!("attribute {name}"), &users.join(", ")), reason);
+        }
+        for ((kind, name, is_single_valued), count) in self.counts {
             let (verdict, reason) = match name.as_str() {
                 _ if is_single_valued => (RowVerdict::Altered, "only the first value is imported"),
                 "memberof" => (RowVerdict::LeftBehind, "memberships are read only from the groups in the file"),
-                _ if STATUS_HINTS.iter().any(|hint| name.contains(hint)) => {
-                    (RowVerdict::Urgent, "this attribute is not imported, but may close accounts: check these users")
-                }
                 _ => (RowVerdict::LeftBehind, "this attribute is not imported"),
             };
             plan.report_row(verdict, (&format!("attribute {name}"), &pluralise(count, kind)), reason);

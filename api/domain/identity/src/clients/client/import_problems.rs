@@ -40,37 +40,39 @@ fn find_redirect_problem(row: &Client, imported: &ImportedClient, update: &str) 
     let source_grants = list_source_values(imported, "grant_types");
     let uses_browser =
         [GrantType::AuthorizationCode, GrantType::Implicit].iter().any(|grant| source_grants.contains(&grant.name()));
-    if !uses_browser || source_uris.iter().all(|uri| is_supported_redirect(uri)) {
+    let has_new_uri = row.redirect_uris.iter().any(|uri| !source_uris.contains(&uri.as_str()));
+    let lacks_uri = !has_new_uri && !source_uris.iter().all(|uri| is_supported_redirect(uri));
+    let has_grant = row.allows_grant(GrantType::AuthorizationCode) || row.allows_grant(GrantType::Implicit);
+    if !uses_browser || source_uris.is_empty() || (has_grant && !lacks_uri) {
         return None;
     }
-    let has_new_uri = row.redirect_uris.iter().any(|uri| !source_uris.contains(&uri.as_str()));
-    let grants = format_code_grant_options(row);
-    if has_new_uri {
-        return (!row.allows_grant(GrantType::AuthorizationCode))
-            .then(|| format!("cannot sign users in: {update} {grants}"));
-    }
-    let effect = if row.redirect_uris.is_empty() { "cannot sign users in" } else { "may fail to sign users in" };
-    let uris = row.redirect_uris.iter().map(|uri| quote(uri)).chain(["URI".to_owned()]);
-    let uris = uris.map(|uri| format!("--redirect-uri {uri}")).collect::<Vec<_>>().join(" ");
-    Some(format!("{effect} until it has an exact URI for each that was dropped: {update} {uris} {grants}"))
+    let mut uris: Vec<&str> = row.redirect_uris.iter().map(String::as_str).collect();
+    // A later run may have got exact URIs that the first one did not have.
+    uris.extend(source_uris.into_iter().filter(|uri| row.redirect_uris.is_empty() && is_supported_redirect(uri)));
+    uris.extend(lacks_uri.then_some("URI"));
+    let uris = uris.iter().map(|uri| format!("--redirect-uri {}", quote(uri))).collect::<Vec<_>>().join(" ");
+    let effect = if has_grant { "may fail to sign users in" } else { "cannot sign users in" };
+    let condition = if lacks_uri { " until it has an exact URI for each that was dropped" } else { "" };
+    Some(format!("{effect}{condition}: {update} {uris} {}", format_code_grant_options(row)))
 }
 
 fn list_problems(row: &Client, imported: &ImportedClient, realm: &RealmId) -> Result<Vec<String>, AbortError> {
     let target = format!("{realm} {}", quote(imported.id.as_str()));
     let update = format!("woadctl client update {target}");
-    let rotate = format!("woadctl client rotate-secret {target}");
+    let rotate = format!("woadctl client rotate-secret {target} --yes");
     let method = row.auth_method()?;
     let is_public = method == AuthMethod::None;
     let pkce = row.code_challenge_method;
     let mut problems = Vec::from_iter(find_redirect_problem(row, imported, &update));
+    let uses_browser =
+        !problems.is_empty() || row.allows_grant(GrantType::AuthorizationCode) || row.allows_grant(GrantType::Implicit);
     if row.allows_grant(GrantType::Implicit) {
         let grants = format_code_grant_options(row);
         problems.push(format!("cannot use the implicit flow; once it uses the code flow: {update} {grants}"));
     }
     if pkce == CodeChallengeMethod::Plain.stored() {
         problems.push(format!("cannot use PKCE with the method plain; once it sends S256: {update} --pkce S256"));
-    } else if is_public && row.allows_grant(GrantType::AuthorizationCode) && pkce != CodeChallengeMethod::S256.stored()
-    {
+    } else if is_public && uses_browser && pkce != CodeChallengeMethod::S256.stored() {
         problems.push(format!(
             "is public, so it must send PKCE, which the old server did not require; once it does: {update} --pkce S256"
         ));

@@ -31,7 +31,8 @@ pub enum CreateVoError {
     TooMany,
     /// Nodes of the previous release cannot read a VO with this name.
     #[error(
-        "a name with an underscore, or with a label that begins with a digit, is not available until the cluster's upgrade is finalised"
+        "a name with an underscore, or with a label that begins with a digit, is not available until the cluster's \
+         upgrade is finalised"
     )]
     UpgradeNotFinalised,
     /// A setting has an invalid value.

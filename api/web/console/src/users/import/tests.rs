@@ -137,7 +137,7 @@ async fn unreadable_lists_are_rejected_as_a_whole() {
         (" ", "at least one user"),
         ("user_name\n", "at least one user"),
         ("zoe,z@lab.example", "must name the columns"),
-        ("user_name,locked out\nzoe,yes", "“locked out” may state which accounts are closed"),
+        ("user_name,closed\nzoe,yes", "“closed” may state which accounts are closed"),
         ("user_name,password\nzoe,x", "“password” can't be imported here"),
         (&format!("user_name{}", "\nzoe".repeat(MAX_USERS + 1)), "exceeds 500 users or 32 KiB"),
         (&"x".repeat(MAX_BYTES + 1), "exceeds 500 users or 32 KiB"),
