@@ -20,6 +20,14 @@ fn describe_expiry(lang: Lang, expires_ms: u64) -> String {
     lang.with("clients-saml-certificate-expires", "day", time_format::format_date(lang, expires_ms).text)
 }
 
+fn describe_unknown_claim(lang: Lang, claim: &str) -> String {
+    let warning = lang.with("clients-saml-unknown-claim", "claim", claim);
+    match SamlClientWarning::suggest_claim(claim) {
+        Some(other) => format!("{warning} {}", lang.with("clients-saml-suggested-claim", "claim", other)),
+        None => warning,
+    }
+}
+
 /// Describes the problems that the leader has found.
 pub(crate) fn describe_saml_problem(lang: Lang, problem: &SamlClientProblem) -> String {
     let refresh_error = Some(problem.refresh_error.as_str()).filter(|error| !error.is_empty());
@@ -36,7 +44,7 @@ pub(super) fn list_warnings(
 ) -> Result<Vec<String>, AbortError> {
     let lang = request.lang();
     let describe = |warning| match warning {
-        SamlClientWarning::UnknownClaim(claim) => lang.with("clients-saml-unknown-claim", "claim", claim),
+        SamlClientWarning::UnknownClaim(claim) => describe_unknown_claim(lang, &claim),
         SamlClientWarning::MissingScope { scope, .. } => lang.with("clients-saml-missing-scope", "scope", scope),
         SamlClientWarning::CustomRedirectUris => lang.text("clients-saml-custom-uris"),
         SamlClientWarning::RefreshFailed(reason) => lang.with("clients-saml-refresh-failed", "reason", reason),
@@ -76,4 +84,16 @@ pub(super) async fn fetch_metadata(
         let message = request.lang().with("client-form-wrong", "what", reason);
         FormErrors::single(field.map_or_else(|| FORM.to_owned(), ClientSetting::id), message)
     }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn claim_that_saml_cannot_send_comes_with_a_replacement() {
+        let describe = |claim| describe_unknown_claim(Lang::En, claim);
+        assert!(describe("address").contains("address.locality"));
+        assert!(!describe("emial").contains("instead"));
+    }
 }

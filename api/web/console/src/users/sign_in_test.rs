@@ -200,3 +200,17 @@ async fn confirmation_names_the_credential_or_consent_that_is_removed() {
         assert!(prompt.text.contains("confirmation-item") && prompt.contains_text(item), "{}", prompt.text);
     }
 }
+
+#[tokio::test]
+async fn saml_identifier_that_another_user_has_in_another_spelling_is_explained() {
+    let fixture = ConsoleFixture::new();
+    let ada = fixture.browser("ada");
+    for (user, value, is_taken) in [(MIRA, "kai@lab.example", false), (BEN, "Kai@lab.example", true)] {
+        let url = user_url(user);
+        let prompt = press(&ada, &ada.get(&url).await, "Link an external account").await;
+        let subject = format!("urn:oid:1.3.6.1.4.1.5923.1.1.1.6:{value}");
+        let fields = [("kind", "2"), ("issuer", "https://idp.lab.example"), ("subject", &subject)];
+        let result = ada.submit_form_to(&url, &prompt, &url, &fields).await;
+        assert_eq!(result.contains_text("in another spelling"), is_taken, "{}", result.text);
+    }
+}

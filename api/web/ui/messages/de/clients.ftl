@@ -240,5 +240,6 @@ clients-saml-sha1 = SHA-1-Fingerabdruck
 clients-saml-certificate-expires = Das SAML-Zertifikat der Anwendung läuft am { $day } ab.
 clients-saml-refresh-failed = Die Metadaten konnten nicht aktualisiert werden, daher gilt die letzte Fassung: { $reason }
 clients-saml-unknown-claim = Ein Attribut wird nie gesendet, weil es keinen Claim namens { $claim } gibt.
+clients-saml-suggested-claim = Ordnen Sie stattdessen einen Claim wie { $claim } zu.
 clients-saml-missing-scope = Ein Attribut wird nie gesendet, weil der Anwendung der Scope { $scope } fehlt.
 clients-saml-custom-uris = Die Weiterleitungs-URIs weichen von den Metadaten ab und werden ersetzt, wenn diese sich ändern.

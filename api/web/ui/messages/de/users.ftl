@@ -343,6 +343,7 @@ user-done-emailed = Ein Link für ein neues Passwort ging an { $address }.
 user-done-delete = Das Konto von { $name } ist gelöscht.
 user-done-erase = { $name } ist gelöscht. Die letzten Spuren verschwinden in einigen Minuten.
 user-not-taken = Das gehört schon zu einem anderen Konto.
+user-not-taken-saml = Diese Kennung gehört schon zu einem anderen Konto, möglicherweise in anderer Schreibweise, etwa mit anderer Groß- und Kleinschreibung.
 user-not-erased = Das gehörte jemandem, dessen Daten gelöscht wurden. Der Betrieb kann es wieder freigeben.
 user-not-last = Die Organisation hätte niemanden mehr, der sie verwaltet. Geben Sie zuerst jemand anderem diese Rolle.
 user-not-held = Die Rolle gilt unbefristet. Entziehen Sie sie, bevor Sie sie befristet geben.

@@ -240,5 +240,6 @@ clients-saml-sha1 = SHA-1 fingerprint
 clients-saml-certificate-expires = The application’s SAML certificate expires on { $day }.
 clients-saml-refresh-failed = The metadata could not be refreshed, so the last version is in use: { $reason }
 clients-saml-unknown-claim = An attribute is never sent, because there is no claim named { $claim }.
+clients-saml-suggested-claim = Map a claim such as { $claim } instead.
 clients-saml-missing-scope = An attribute is never sent, because the application lacks the scope { $scope }.
 clients-saml-custom-uris = The redirect URIs differ from the metadata, and are replaced when that changes.

@@ -343,6 +343,7 @@ user-done-emailed = A link for a new password was sent to { $address }.
 user-done-delete = The account of { $name } is deleted.
 user-done-erase = { $name } is erased. The remaining data is removed within minutes.
 user-not-taken = Another account has this already.
+user-not-taken-saml = Another account has this identifier already, possibly in another spelling, such as with other capital letters.
 user-not-erased = This belonged to an erased user. An operator can readmit them.
 user-not-last = The organisation would be without an administrator. Appoint another one first.
 user-not-held = The user has this role permanently. Revoke it before granting it with an expiry date.

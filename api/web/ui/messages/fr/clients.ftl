@@ -247,5 +247,6 @@ clients-saml-sha1 = Empreinte SHA-1
 clients-saml-certificate-expires = Le certificat SAML de l’application expire le { $day }.
 clients-saml-refresh-failed = Les métadonnées n’ont pas pu être actualisées, la dernière version reste utilisée : { $reason }
 clients-saml-unknown-claim = Un attribut n’est jamais envoyé, car aucune revendication ne s’appelle { $claim }.
+clients-saml-suggested-claim = Associez plutôt une revendication telle que { $claim }.
 clients-saml-missing-scope = Un attribut n’est jamais envoyé, car l’application n’a pas la portée { $scope }.
 clients-saml-custom-uris = Les URI de redirection diffèrent des métadonnées et seront remplacées quand celles-ci changeront.

@@ -343,6 +343,7 @@ user-done-emailed = Un lien pour un nouveau mot de passe a été envoyé à { $a
 user-done-delete = { $name } : compte supprimé.
 user-done-erase = { $name } : données effacées. Les dernières traces disparaîtront dans quelques minutes.
 user-not-taken = Un autre compte l’utilise déjà.
+user-not-taken-saml = Un autre compte utilise déjà cet identifiant, peut-être écrit autrement, par exemple avec d’autres majuscules.
 user-not-erased = Cet élément appartenait à quelqu’un dont les données ont été effacées. Un exploitant peut le rendre utilisable.
 user-not-last = L’organisation n’aurait plus d’administrateur. Nommez-en d’abord un autre.
 user-not-held = Ce rôle est donné sans limite de durée. Retirez-le avant de le donner pour un temps.

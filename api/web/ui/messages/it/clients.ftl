@@ -247,5 +247,6 @@ clients-saml-sha1 = Impronta SHA-1
 clients-saml-certificate-expires = Il certificato SAML dell’applicazione scade il { $day }.
 clients-saml-refresh-failed = Non è stato possibile aggiornare i metadati, quindi resta in uso l’ultima versione: { $reason }
 clients-saml-unknown-claim = Un attributo non viene mai inviato perché non esiste un claim di nome { $claim }.
+clients-saml-suggested-claim = Associ invece un claim come { $claim }.
 clients-saml-missing-scope = Un attributo non viene mai inviato perché all’applicazione manca lo scope { $scope }.
 clients-saml-custom-uris = Gli URI di reindirizzamento differiscono dai metadati e verranno sostituiti quando questi cambiano.

@@ -340,6 +340,7 @@ user-done-emailed = Un link per una nuova password è stato inviato a { $address
 user-done-delete = L’account di { $name } è stato eliminato.
 user-done-erase = I dati di { $name } sono stati cancellati. Le ultime tracce spariranno entro pochi minuti.
 user-not-taken = È già di un altro account.
+user-not-taken-saml = Questo identificativo è già di un altro account, forse scritto in modo diverso, ad esempio con altre maiuscole.
 user-not-erased = Apparteneva a qualcuno i cui dati sono stati cancellati. Un gestore può renderlo di nuovo utilizzabile.
 user-not-last = L’organizzazione resterebbe senza amministratori. Ne nomini prima un altro.
 user-not-held = Questo ruolo non ha scadenza. Lo revochi prima di assegnarlo per un periodo.

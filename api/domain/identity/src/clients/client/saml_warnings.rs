@@ -7,7 +7,7 @@ use super::saml_patch::list_acs_urls;
 use super::saml_problem::load_problem;
 use crate::realms::realm::Realms;
 use crate::tokens::custom_claim;
-use crate::tokens::scope::{ScopeList, parse_single_claim};
+use crate::tokens::scope::{SINGLE_CLAIMS, ScopeList, parse_single_claim};
 use crate::tokens::token::{AARC_CLAIMS, JwtProfile, USER_CLAIMS};
 
 /// The user claims that the discovery document does not list.
@@ -21,45 +21,22 @@ const ADDRESS_CLAIMS: [&str; 6] = [
     "address.postal_code",
     "address.country",
 ];
-/// The claims that only one scope releases, by that scope.
-const CLAIMS_BY_SCOPE: [(&str, &[&str]); 11] = [
-    ("attr", &["attr"]),
-    ("email", &["email", "email_verified"]),
-    (
-        "profile",
-        &[
-            "name",
-            "preferred_username",
-            "given_name",
-            "family_name",
-            "middle_name",
-            "nickname",
-            "profile",
-            "picture",
-            "website",
-            "gender",
-            "birthdate",
-            "zoneinfo",
-            "locale",
-            "updated_at",
-            "organisation_name",
-        ],
-    ),
-    ("phone", &["phone_number", "phone_number_verified"]),
-    ("address", &["address"]),
-    ("ssh-keys", &["ssh_keys"]),
-    ("eduperson_assurance", &["eduperson_assurance"]),
-    ("eduperson_entitlement", &["eduperson_entitlement"]),
-    ("eduperson_scoped_affiliation", &["eduperson_scoped_affiliation"]),
-    ("voperson_scoped_affiliation", &["voperson_scoped_affiliation"]),
-    ("voperson_external_affiliation", &["voperson_external_affiliation"]),
+/// The claims that only the scope of the same name releases.
+const CLAIMS_NAMED_AS_SCOPES: [&str; 7] = [
+    "attr",
+    "address",
+    "eduperson_assurance",
+    "eduperson_entitlement",
+    "eduperson_scoped_affiliation",
+    "voperson_scoped_affiliation",
+    "voperson_external_affiliation",
 ];
 
 /// A problem of a SAML client.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SamlClientWarning {
     /// An attribute is mapped to a claim that does not exist.
-    #[error("saml_attributes: the client has no claim named {0}, so that attribute is never sent{hint}", hint = suggest_claim(.0))]
+    #[error("saml_attributes: the client has no claim named {0}, so that attribute is never sent{hint}", hint = format_suggestion(.0))]
     UnknownClaim(String),
     /// An attribute is mapped to a claim that the client's scopes do not release.
     #[error("saml_attributes: the claim {claim} is sent only if the client has the scope {scope}")]
@@ -85,13 +62,21 @@ pub enum SamlClientWarning {
     },
 }
 
-fn suggest_claim(unknown: &str) -> &'static str {
-    match unknown {
-        "wlcg.groups" => "; map the claim groups instead",
-        "attr" => "; map a single attribute, such as attr.office",
-        _ if unknown.starts_with("address") => "; map a part of the address, such as address.locality",
-        _ => "",
+impl SamlClientWarning {
+    /// Returns an example of a claim to map in place of one that a SAML attribute cannot hold.
+    #[must_use]
+    pub fn suggest_claim(unknown: &str) -> Option<&'static str> {
+        match unknown {
+            "wlcg.groups" => Some("groups"),
+            "attr" => Some("attr.office"),
+            _ => unknown.starts_with("address").then_some("address.locality"),
+        }
     }
+}
+
+fn format_suggestion(unknown: &str) -> String {
+    let suggestion = SamlClientWarning::suggest_claim(unknown);
+    suggestion.map(|claim| format!("; map a claim such as {claim} instead")).unwrap_or_default()
 }
 
 fn describe_days_left(days: u64) -> String {
@@ -130,7 +115,11 @@ fn find_missing_scope(claim: &str, scopes: &ScopeList, profile: JwtProfile) -> O
         ("entitlements", _) => Some("entitlements"),
         ("email_verified", _) if has_single_claim("email") => None,
         _ if has_single_claim(claim) => None,
-        _ => CLAIMS_BY_SCOPE.iter().find(|(_, claims)| claims.contains(&claim)).map(|(scope, _)| *scope),
+        ("ssh_keys", _) => Some("ssh-keys"),
+        _ => {
+            let parent_scope = SINGLE_CLAIMS.into_iter().find(|(name, _)| *name == claim).map(|(_, scope)| scope);
+            parent_scope.or_else(|| CLAIMS_NAMED_AS_SCOPES.into_iter().find(|name| *name == claim))
+        }
     };
     needed.filter(|scope| !scopes.has(scope))
 }

@@ -9,6 +9,7 @@ use woad_identity::users::user::{
 };
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
+use woad_ui::form_errors::FormErrors;
 
 use super::action::UserAction;
 use super::confirm::{CERTIFICATE, ISSUER, KEY, KIND, SUBJECT};
@@ -83,5 +84,11 @@ pub(super) async fn link_or_unlink(
         UserAction::LinkAccount => (Some(SUBJECT), "user-done-added"),
         _ => (None, "user-done-unlinked"),
     };
-    Ok(UserActionOutcome::from_result(request.lang(), field, key, result.await?))
+    let result = result.await?;
+    let is_saml_link = action == UserAction::LinkAccount && linked_identity.kind == LinkedIdentity::SAML;
+    if is_saml_link && result.as_ref().is_err_and(|error| error.code == "identity-taken") {
+        let message = request.lang().text("user-not-taken-saml");
+        return Ok(UserActionOutcome::InvalidInput(FormErrors::single(SUBJECT, message)));
+    }
+    Ok(UserActionOutcome::from_result(request.lang(), field, key, result))
 }
