@@ -71,7 +71,7 @@ groups:
         expr: max by (job, job_name) (woad_job_held_realms) > 0
         for: 30m
         labels: {severity: warning}
-        annotations: {summary: "The job {{ $labels.job_name }} of {{ $labels.job }} is paused because too many emails are queued: see woadctl email list"}
+        annotations: {summary: "The job {{ $labels.job_name }} of {{ $labels.job }} is paused because too many emails are queued, or emails are on hold: see woadctl email list"}
       - alert: WoadSignInsRefused
         expr: sum by (job) (rate(woad_sign_ins_total{outcome=~"refused|throttled"}[10m])) * 60 > 30
         for: 10m

@@ -20,7 +20,7 @@ const MAX_TEXT_BYTES: u64 = 1024 * 1024;
 /// The path that means standard input.
 const STANDARD_INPUT: &str = "-";
 
-fn open_raw(path: &Path) -> Result<Box<dyn Read>, CliError> {
+pub(crate) fn open_raw(path: &Path) -> Result<Box<dyn Read>, CliError> {
     if path == Path::new(STANDARD_INPUT) {
         return Ok(Box::new(io::stdin()));
     }

@@ -39,6 +39,9 @@ def main(directory: Path) -> None:
     (directory / "aliases.yaml").write_text(f"- &a {'x' * 100_000}\n" + "- *a\n" * 50_000)
     (directory / "settings.yaml").write_text("a: &a [" + "{b: 1}, " * 100 + "]\nc: [" + "*a, " * 100 + "]")
     (directory / "line.csv").write_text("user_name,title\nkai," + "x" * 2 * MIB)
+    with (directory / "endless.csv").open("wb") as endless:
+        endless.write(b"user_name\n")
+        endless.truncate(1024 * MIB)
     (directory / "line.sql.gz").write_bytes(gzip.compress(b"x" * MIB) * 2048)
 
 

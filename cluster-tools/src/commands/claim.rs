@@ -52,7 +52,7 @@ impl ClaimArgs {
 pub(crate) struct SetClaimArgs {
     #[command(flatten)]
     target: ClaimArgs,
-    /// Jinja expression over user, attributes, groups, roles, client, scopes, amr and acr.
+    /// Jinja expression over user, attributes, groups, roles, `realm_roles`, client, scopes, amr and acr.
     #[arg(long, value_name = "TEXT")]
     expression: String,
     /// JSON type of the value: string, number, boolean, list or object.

@@ -5,6 +5,7 @@
 //! import in time.
 
 mod dump;
+mod email_forecast;
 pub(crate) mod file;
 pub(crate) mod indigo;
 pub(crate) mod keycloak;
@@ -16,6 +17,7 @@ pub(crate) mod scim;
 mod send;
 pub(crate) mod voms;
 
+pub(crate) use email_forecast::EmailForecast;
 pub(crate) use plan::ImportPlan;
 pub(crate) use report::{ImportReport, RowVerdict};
 pub(crate) use send::PlanSender;

@@ -61,7 +61,8 @@ impl ImportStage {
             ImportRecordKind::Approval(_) => (17, "approvals", false),
             ImportRecordKind::AppRole { .. } => (18, "roles of applications", true),
             ImportRecordKind::AppRoleHolder { .. } => (19, "holders of roles", false),
-            ImportRecordKind::RefreshToken(_) => (20, "refresh tokens", false),
+            ImportRecordKind::Claim { .. } => (20, "custom claims", true),
+            ImportRecordKind::RefreshToken(_) => (21, "refresh tokens", false),
         };
         Self { order, depth, kind, sequential }
     }

@@ -4,6 +4,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use woad_admin_api::import::ImportStatus;
 
+use super::EmailForecast;
 use crate::table::render_columns;
 
 /// The outcome that a report line states for its row. Lines are listed in this order.
@@ -76,6 +77,7 @@ pub(super) fn label_for(value: &str) -> &str {
 pub(crate) struct ImportReport {
     counts: Vec<KindCount>,
     lines: Vec<ReportLine>,
+    pub(crate) emails: EmailForecast,
 }
 
 impl ImportReport {
@@ -120,7 +122,7 @@ impl ImportReport {
             (line.verdict, table, line.location.len(), line.location.clone(), line.label.clone())
         };
         self.lines.sort_by_cached_key(sort_key);
-        json!({ "dry_run": dry_run, "counts": self.counts, "lines": self.lines })
+        json!({ "dry_run": dry_run, "counts": self.counts, "lines": self.lines, "emails": self.emails.to_counts() })
     }
 
     /// Renders the JSON report as text.
@@ -146,7 +148,14 @@ impl ImportReport {
             *kind = label_for(kind).to_owned();
         }
         out.push_str(if out.is_empty() { "" } else { "\n" });
-        out + &render_columns(&["KIND", imported, "ALREADY PRESENT", "KEPT UNCHANGED", "NOT IMPORTED"], &counts)
+        out += &render_columns(&["KIND", imported, "ALREADY PRESENT", "KEPT UNCHANGED", "NOT IMPORTED"], &counts);
+        let emails = report_rows("emails", &["subject", "count"]);
+        if !emails.is_empty() {
+            out.extend(["\n", &render_columns(&["EMAILS THAT FOLLOW", "UP TO"], &emails)]);
+        } else if crate::table::is_true(report, "dry_run") {
+            out.push_str("\nNo emails would follow this import.\n");
+        }
+        out
     }
 }
 

@@ -79,6 +79,9 @@ impl PlanSender<'_> {
                     planned.insert(item.record.key.clone());
                 }
                 report.count_record(stage.kind, state);
+                if state == ImportStatus::Carried {
+                    report.emails.add(&item.record);
+                }
                 for action in actions {
                     report.add_line(RowVerdict::Urgent, &item.location, &item.label, action);
                 }

@@ -8,6 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::aup::SetAupRequest;
+use crate::claim::SetClaimRequest;
 use crate::client::ClientFields;
 use crate::endpoint::endpoints;
 use crate::exchange::ExchangePolicy;
@@ -26,6 +27,9 @@ pub const EXISTING_PREFIX: &str = "here:";
 /// The maximum number of refresh tokens that a realm keeps for one user: per client, and across all clients. Tokens
 /// that services obtained by token exchange are not counted.
 pub const MAX_REFRESH_TOKENS: (usize, usize) = (100, 1_000);
+
+/// The group that imported users join if they must add a second factor.
+pub const MFA_GROUP: &str = "imported-mfa-required";
 
 /// Returns the record key of a client.
 #[must_use]
@@ -64,6 +68,13 @@ records! {
         known_password: Option<Secret>,
         /// Whether the user must change the password.
         temporary: bool,
+        /// Whether the plaintext password is already in use at the source, so that it is kept even if it is weak.
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        is_existing_password: bool,
+        /// Whether the user must add a second factor at their next sign-in. They join the group
+        /// `imported-mfa-required`, whose members must use MFA.
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        must_add_factor: bool,
         /// Whether the user has a second factor, even one that `totp_seed` and `passkeys` do not cover.
         second_factor: bool,
         /// The seed of the user's authenticator app, in base64.
@@ -253,6 +264,12 @@ pub enum ImportRecordKind {
         user: String,
     },
     Client(Box<ImportedClient>),
+    /// A custom claim of a client that was imported with Keycloak's claims.
+    Claim {
+        client: String,
+        name: String,
+        definition: SetClaimRequest,
+    },
     Owner {
         #[serde(rename = "person")]
         user: String,

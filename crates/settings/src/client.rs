@@ -185,6 +185,23 @@ macro_rules! client_fields {
             #[stored(string repeated, tag = "101", since = 4, limits = audiences)]
             default_audiences: Vec<String>,
 
+            /// A further default audience, which applies only to tokens with this scope; can be repeated. An empty
+            /// value removes all scope audiences.
+            #[shown(label = "scope audiences", option = "scope-audience", value = Texts("SCOPE=AUDIENCE"))]
+            #[stored(string repeated, tag = "103", since = 4, limits = scope_audiences)]
+            scope_audiences: Vec<String>,
+
+            /// Space-separated scopes of the client that are added to each of its requests. If empty, a request
+            /// without scopes gets all scopes of the client.
+            #[shown(label = "default scopes", option = "default-scope", value = Text("SCOPES"))]
+            #[stored(string, tag = "104", since = 4, limits = scopes)]
+            default_scope: String,
+
+            /// Whether the client's tokens have Keycloak's standard claims, whatever the realm's token profile is.
+            #[shown(label = "Keycloak claims", option = "keycloak-claims", value = Switch)]
+            #[stored(bool, tag = "105", since = 4, limits = any)]
+            keycloak_claims: bool,
+
             /// Host name of the sector for pairwise subject identifiers. Clients in the same sector see user IDs that
             /// no other client sees; if empty, the client sees the users' own IDs.
             #[shown(label = "pairwise sector", option = "pairwise-sector", value = Text("HOST"))]

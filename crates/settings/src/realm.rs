@@ -336,6 +336,12 @@ macro_rules! realm_settings {
             #[stored(string, tag = "52", since = 2, limits = language, permission = Administer)]
             mail_language: String = String::new(),
 
+            /// Whether reminders, lifecycle warnings and notices wait, as during a trial import. Emails that a user
+            /// requests, such as password links, are still sent.
+            #[shown(label = "emails on hold", option = "hold-emails", value = Switch)]
+            #[stored(bool, tag = "104", since = 4, limits = any, permission = Administer)]
+            hold_emails: bool = false,
+
             /// Profile fields that users are asked for besides their names and email address, such as
             /// affiliation=mandatory phone=optional attribute:orcid=mandatory notes=hidden; if empty, they are asked
             /// why they want to join.

@@ -27,6 +27,8 @@ pub(crate) enum SheetColumn {
     Status(StatusColumn),
     /// The function with which the row's password is hashed, in Google's layout.
     PasswordHashFunction,
+    /// Whether the user must change the row's password at their first sign-in, in Google's layout.
+    MustChangePassword,
 }
 
 use SheetColumn::{Nested, Phone, Status, Text};
@@ -69,7 +71,7 @@ const OWN_COLUMNS: [(&str, &str, SheetColumn); 23] = [
 ];
 
 /// Further headings, in order of preference. An export may have several of them for one field, beside Woad's own.
-const OTHER_COLUMNS: [(&str, SheetColumn); 21] = [
+const OTHER_COLUMNS: [(&str, SheetColumn); 22] = [
     ("samaccountname", USER_NAME),
     ("userprincipalname", USER_NAME),
     ("uid", USER_NAME),
@@ -91,6 +93,7 @@ const OTHER_COLUMNS: [(&str, SheetColumn); 21] = [
     ("softdeletiontimestamp deleteddatetime", Status(StatusColumn::DeletionTime)),
     ("useraccountcontrol", Status(StatusColumn::AccountControl)),
     ("passwordhashfunction", SheetColumn::PasswordHashFunction),
+    ("changepasswordatnextsignin", SheetColumn::MustChangePassword),
 ];
 
 /// Returns the meaning of a heading, and its rank from 1. Of several columns for one field, the lowest rank is used.

@@ -17,7 +17,7 @@ pub enum RowError {
     #[error("is not UTF-8; save the file as UTF-8")]
     NotUtf8,
     /// The row has more cells than the header, which has this many.
-    #[error("has more cells than the {0} columns of the header")]
+    #[error("has more cells than the header, which has {0}")]
     TooManyCells(usize),
     /// The cell with this number, from 1, is in a status column, and is empty or has an unknown value.
     #[error("has no valid status in cell {0}; expected a value such as true, false, active or suspended")]

@@ -22,6 +22,8 @@ pub struct SheetUser {
     pub groups: Vec<String>,
     /// The user's last day in these groups, as it was written.
     pub group_ends: Option<String>,
+    /// Whether the user must change their password at their first sign-in.
+    pub must_change_password: bool,
 }
 
 /// Removes the apostrophe that escapes a cell in a downloaded list.
@@ -79,6 +81,9 @@ impl SheetUser {
                 // Google exports asterisks in place of a password.
                 _ if *column == column::PASSWORD && cell.bytes().all(|byte| byte == b'*') => {}
                 SheetColumn::PasswordHashFunction => return Err(RowError::HashedPassword),
+                SheetColumn::MustChangePassword => {
+                    user.must_change_password = !["false", "no", "0"].iter().any(|off| cell.eq_ignore_ascii_case(off));
+                }
                 SheetColumn::Text(field) => drop(user.fields.insert((*field).to_owned(), cell.into())),
                 SheetColumn::Nested(object, field) => {
                     if let Value::Object(fields) = objects.entry(*object).or_insert_with(|| Map::new().into()) {

@@ -19,8 +19,8 @@ pub(super) struct BackpressureTracker {
 
 impl BackpressureTracker {
     pub(super) fn new(jobs: impl Iterator<Item = &'static str>) -> prometheus::Result<Self> {
-        let help = "Realms for which a job is paused because too many of their emails are queued; counted by the \
-            leader, 0 elsewhere.";
+        let help = "Realms for which a job is paused because too many of their emails are queued, or their emails are \
+            on hold; counted by the leader, 0 elsewhere.";
         // Not `job`: Prometheus gives that label to the scraped service.
         let gauge = IntGaugeVec::new(Opts::new("woad_job_held_realms", help), &["job_name"])?;
         for job in jobs {
@@ -36,7 +36,7 @@ impl BackpressureTracker {
         let previous = by_job.entry(job).or_default();
         for realm in current.difference(previous) {
             tracing::info!(target: LOG_TARGET, job, %realm,
-                "a job is paused until this realm has fewer queued emails; see woadctl email list"
+                "a job is paused until this realm has fewer queued emails, or its emails are no longer on hold; see woadctl email list"
             );
         }
         *previous = current;

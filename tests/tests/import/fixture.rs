@@ -4,6 +4,8 @@ use std::fs;
 use std::process::{Command, Stdio};
 
 use anyhow::{Context as _, Result, ensure};
+use base64::Engine as _;
+use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use woad_test_authenticator::AuthenticatorApp;
@@ -40,6 +42,11 @@ pub(crate) fn pluck<'a>(list: &'a Value, member: &str) -> Vec<&'a str> {
     let mut values: Vec<&str> = list.as_array().into_iter().flatten().map(|entry| as_text(&entry[member])).collect();
     values.sort_unstable();
     values
+}
+
+/// Decodes the header (0) or the payload (1) of a JWT.
+pub(crate) fn decode_jwt_part(token: &str, index: usize) -> Result<Value> {
+    Ok(serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(index).context("no JWT")?)?)?)
 }
 
 pub(crate) fn client(id: &str, secret: &str) -> Client {

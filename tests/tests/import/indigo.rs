@@ -3,14 +3,14 @@
 
 use std::fs;
 
-use anyhow::{Context as _, Result};
+use anyhow::Result;
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 use woad_tests::guide::repository_root;
 use woad_tests::{Client, ClientType, HttpResponse, MariaDb, PASSWORD, TestApplication, TokenSet, tools};
 
-use crate::fixture::{Fixture, ImportReport, as_text, client, pluck, start_database};
+use crate::fixture::{Fixture, ImportReport, as_text, client, decode_jwt_part, pluck, start_database};
 
 pub(crate) const SQL_FILES: [&str; 2] = ["indigo-tables.sql", "indigo-site.sql"];
 pub(crate) const IMPORT_ARGS: &str =
@@ -63,10 +63,6 @@ pub(crate) fn build_unsigned_jwt(claims: &Value) -> String {
 
 pub(crate) fn old_refresh_token(name: &str) -> String {
     build_unsigned_jwt(&json!({ "jti": name }))
-}
-
-fn decode_jwt_part(token: &str, index: usize) -> Result<Value> {
-    Ok(serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(index).context("no JWT")?)?)?)
 }
 
 impl IndigoFixture {

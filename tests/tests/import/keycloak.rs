@@ -5,13 +5,13 @@ use std::fs;
 use anyhow::{Context as _, Result};
 use base64::Engine as _;
 use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD};
-use serde_json::{Value, json};
+use serde_json::json;
 use woad_test_authenticator::{Passkey, PasskeyAlgorithm};
 use woad_tests::{
     Browser, ClientType, Cluster, ClusterSetup, HttpsEndpoint, PASSWORD, TestApplication, TokenSet, quick_or_full,
 };
 
-use crate::fixture::{Fixture, as_text, client, pluck};
+use crate::fixture::{Fixture, as_text, client, decode_jwt_part, pluck};
 use crate::keycloak_export::{self as export, REDIRECT_URI, SECRET, id};
 
 const IMPORT_ARGS: &str = "keycloak --export export";
@@ -23,10 +23,6 @@ async fn start_with_export(nodes: usize) -> Result<Fixture> {
             .await?;
     export::write(&fixture)?;
     Ok(fixture)
-}
-
-fn decode_jwt_part(token: &str, index: usize) -> Result<Value> {
-    Ok(serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(index).context("no JWT")?)?)?)
 }
 
 #[tokio::test]

@@ -14,12 +14,12 @@ fn flow(alias: &str, last_step: &str) -> Value {
 }
 
 fn strict_realm() -> Value {
-    let audience = json!({ "name": "archive", "protocolMapper": "oidc-audience-mapper" });
+    let script = json!({ "name": "archive", "protocolMapper": "oidc-script-based-protocol-mapper" });
     json!({
         "realm": "x", "browserFlow": "otp", "verifyEmail": true, "passwordPolicy": "length(20) and digits(1)",
         "defaultGroups": ["/desk"], "ssoSessionMaxLifespan": 7200, "roles": { "realm": [{ "name": "auditor" }] },
         "authenticationFlows": [flow("otp", "auth-otp-form"), flow("closed", "deny-access-authenticator")],
-        "clientScopes": [{ "name": "data", "protocolMappers": [audience] }],
+        "clientScopes": [{ "name": "data", "protocolMappers": [script] }],
         "groups": [{ "name": "desk", "clientRoles": { "realm-management": ["view-users"] } }],
         "clients": [
             { "clientId": "wiki", "secret": SECRET, "redirectUris": [REDIRECT_URI], "defaultClientScopes": ["data"] },
@@ -29,7 +29,7 @@ fn strict_realm() -> Value {
             },
         ],
         "users": [{
-            "username": "kai", "enabled": true, "requiredActions": ["CONFIGURE_TOTP"], "realmRoles": ["undeclared"],
+            "username": "kai", "enabled": true, "requiredActions": ["VERIFY_EMAIL"], "realmRoles": ["undeclared"],
             "attributes": { "room": "12" }, "credentials": [{ "type": "password", "value": PASSWORD }],
         }],
     })
@@ -44,7 +44,7 @@ async fn password_alone_does_not_open_a_client_whose_flow_asked_for_more() -> Re
         ["clients, books", "deny-access-authenticator"],
         ["clients, books", "fullScopeAllowed"],
         ["clients, wiki", "mapper archive of the scope data"],
-        ["users, kai", "CONFIGURE_TOTP"],
+        ["users, kai", "VERIFY_EMAIL"],
         ["realm", "verifyEmail"],
         ["passwordPolicy", "digits(1)"],
     ] {
@@ -111,5 +111,63 @@ async fn placeholders_are_filled_or_the_file_is_rejected() -> Result<()> {
         let response = fixture.endpoint().request_token(&client(id, secret), "profile").await?;
         assert_eq!(response.status == 200, is_valid, "{id}");
     }
+    fixture.cluster.finish().await
+}
+
+fn user_with_password(name: &str, password: &str) -> Value {
+    json!({ "username": name, "enabled": true, "credentials": [{ "type": "password", "value": password }] })
+}
+
+#[tokio::test]
+async fn required_second_factor_and_role_condition_become_rules() -> Result<()> {
+    let fixture = Fixture::new(1).await?;
+    let mut gate = flow("gate", "");
+    gate["authenticationExecutions"][1] = json!({ "flowAlias": "deny", "requirement": "CONDITIONAL" });
+    let mut deny = flow("deny", "deny-access-authenticator");
+    deny["authenticationExecutions"][0] = json!({ "authenticator": "conditional-user-role", "authenticatorConfig": "no role", "requirement": "REQUIRED" });
+    let [mut member, outsider, mut enrolling] =
+        ["member", "outsider", "enrolling"].map(|name| user_with_password(name, PASSWORD));
+    member["clientRoles"] = json!({ "wiki": ["reader"] });
+    enrolling["requiredActions"] = json!(["CONFIGURE_TOTP"]);
+    let realm = json!({
+        "realm": "x", "authenticationFlows": [gate, deny], "roles": { "client": { "wiki": [{ "name": "reader" }] } },
+        "authenticatorConfig": [{ "alias": "no role", "config": { "condUserRole": "wiki.reader", "negate": "true" } }],
+        "clients": [{
+            "clientId": "wiki", "secret": SECRET, "redirectUris": [REDIRECT_URI],
+            "authenticationFlowBindingOverrides": { "browser": "id-gate" },
+        }],
+        "users": [member, outsider, enrolling],
+    });
+    fixture.write_file("realm.json", realm.to_string())?;
+    let report = fixture.import("keycloak --export realm.json").await?;
+    report.assert_only_lines("see to this", &["issuer"])?;
+    let wiki = TestApplication::from_client(client("wiki", SECRET), REDIRECT_URI, ClientType::Confidential);
+    for name in ["member", "outsider"] {
+        let mut browser = fixture.browser();
+        let page = browser.open(&wiki.authorization_url("openid", &[])).await?;
+        assert_eq!(wiki.extract_code(&browser.log_in(page, name, PASSWORD).await?).is_ok(), name == "member");
+    }
+    assert!(fixture.can_sign_in("outsider", PASSWORD).await? && !fixture.can_sign_in("enrolling", PASSWORD).await?);
+    assert_eq!(fixture.list_group_names("enrolling").await?, "imported-mfa-required");
+    fixture.import("keycloak --export realm.json").await?.assert_only_lines("kept", &[])?;
+    fixture.cluster.finish().await
+}
+
+#[tokio::test]
+async fn weak_password_and_invalid_group_attribute_cost_neither_password_nor_group() -> Result<()> {
+    let fixture = Fixture::new(1).await?;
+    let mut kai = user_with_password("kai", "kai");
+    kai["groups"] = json!(["/desk/night"]);
+    let desk = json!({ "name": "desk", "attributes": { "floor plan": ["3"], "room": ["12"] }, "subGroups": [{ "name": "night" }] });
+    fixture.write_file("realm.json", json!({ "realm": "x", "groups": [desk], "users": [kai] }).to_string())?;
+    let report = fixture.import("keycloak --export realm.json").await?;
+    assert!(fixture.can_sign_in("kai", "kai").await?);
+    assert_eq!(fixture.list_group_names("kai").await?, "desk desk/night");
+    report.assert_line("altered", &["kai", "keeps their password, although"])?;
+    report.assert_line("altered", &["/desk", "without the attribute floor plan"])?;
+
+    // A list sets new passwords, so the realm's policy applies.
+    fixture.write_file("list.csv", "user_name,password\nzoe,zoe\n")?;
+    fixture.import("file list.csv").await?.assert_line("altered", &["zoe", "without password"])?;
     fixture.cluster.finish().await
 }

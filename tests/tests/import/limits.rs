@@ -22,6 +22,8 @@ async fn oversized_inputs_are_rejected_within_512_mib() -> Result<()> {
         ("import file unpacked.xlsx --realm main", "larger than 256 MiB when unpacked"),
         ("import file line.csv --realm main", "line 2 is longer than 1 MiB"),
         ("import --file line.csv --realm main", "line 2 is longer than 1 MiB"),
+        ("import file endless.csv --realm main", "line 2 is longer than 16 MiB"),
+        ("import --file endless.csv --realm main", "line 2 is longer than 16 MiB"),
         ("import indigo --dump line.sql.gz --realm main", "larger than 64 MiB"),
         ("import keycloak --export deep.json --realm main", "more than 127 levels"),
         ("config plan --realm main --file deep.yaml", "more than 64 levels"),

@@ -3,6 +3,8 @@
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
 mod compare;
+mod configuration;
+mod emails;
 mod file_formats;
 mod fixture;
 mod guide;
@@ -13,6 +15,7 @@ mod interrupted;
 mod keycloak;
 mod keycloak_conditions;
 mod keycloak_export;
+mod keycloak_tokens;
 mod ldif;
 mod limits;
 mod scim;

@@ -2,8 +2,9 @@
 
 use anyhow::Result;
 use serde_json::json;
+use woad_tests::PASSWORD;
 
-use crate::fixture::Fixture;
+use crate::fixture::{Fixture, pluck};
 
 /// For each product, a user who is active and one who is not.
 const EXPORTS: [(&str, &str); 5] = [
@@ -57,6 +58,7 @@ async fn exports_are_imported_with_their_status_and_unused_columns_are_reported(
     assert!(report.succeeded, "{report:?}");
     fixture.write_file("bare", "SamAccountName,Surname\nkai,Wood\n")?;
     fixture.import("file bare").await?.assert_line("see to this", &["no status column"])?;
+    assert!(!fixture.import("--file bare").await?.succeeded);
     fixture.cluster.finish().await
 }
 
@@ -74,5 +76,19 @@ async fn columns_are_mapped_and_a_possible_status_column_needs_a_decision() -> R
     assert_eq!(fixture.get_user("zoe").await?["active"], true);
     let report = fixture.import(&format!("--file list {mappings}")).await?;
     assert!(report.succeeded && report.stderr.contains("Bemerkung"), "{report:?}");
+    fixture.cluster.finish().await
+}
+
+#[tokio::test]
+async fn password_that_must_be_changed_is_temporary() -> Result<()> {
+    let fixture = Fixture::new(1).await?;
+    let header = "Email Address [Required],Password [Required],Status,Change Password at Next Sign-In";
+    let rows = format!("kai@lab.example,{PASSWORD},Active,TRUE\nzoe@lab.example,{PASSWORD},Active,FALSE");
+    fixture.write_file("google.csv", format!("{header}\n{rows}\n"))?;
+    let report = fixture.import("--file google.csv").await?;
+    assert_eq!(pluck(&report.json["errors"], "why").len(), 1, "{report:?}");
+    assert!(fixture.import("file google.csv").await?.succeeded);
+    assert!(!fixture.can_sign_in("kai@lab.example", PASSWORD).await?);
+    assert!(fixture.can_sign_in("zoe@lab.example", PASSWORD).await?);
     fixture.cluster.finish().await
 }

@@ -266,7 +266,7 @@ pub(crate) async fn explain_token(call: AdminCall<ExplainTokenRequest>) -> Resul
         };
         let preview =
             PreviewRequest { client: &client, user, grant_type: grant, scopes: scopes.as_ref(), expires_in: None };
-        let audience = audience.or_default(&client.row.default_audiences);
+        let audience = client.row.audience_for_request(&audience, scopes.as_ref());
         let mut explained = explain(view, &realm, &preview)?;
         let subject = user.map_or(AccessSubject::Client(&client), AccessSubject::User);
         if let Err(denial) = check_client_access(view, &client, audience.values(), subject)? {

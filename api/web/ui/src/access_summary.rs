@@ -84,7 +84,7 @@ impl AccessSummary {
         client: &Client,
         scopes: &ScopeList,
     ) -> Result<Self, AbortError> {
-        let profile = JwtProfile::choose(&client.scopes()?, realm.default_profile()?);
+        let profile = JwtProfile::for_client(client, &client.scopes()?, realm)?;
         Ok(Self::new(lang, custom, scopes, profile))
     }
 

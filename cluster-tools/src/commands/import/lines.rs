@@ -10,7 +10,7 @@ use woad_user_list::ColumnMapping;
 
 use crate::commands::OperatorContext;
 use crate::error::CliError;
-use crate::import::file::MAX_FILE_BYTES;
+use crate::import::file::{LineLimitReader, MAX_FILE_BYTES};
 use crate::import::records::{
     DEFAULT_CONCURRENCY, ImportTotals, Progress, RecordImporter, RecordKind, detach_from_sources, read_json_lines,
     sheet,
@@ -85,16 +85,16 @@ pub(crate) async fn run(operator: &OperatorContext, args: ImportLinesArgs) -> Re
         is_sheet = sheet::is_sheet(start.get(read..).unwrap_or_default());
     }
     let file = start.as_slice().chain(file);
+    let mut lacks_status = false;
     let (mut lines, invalid_lines) = if is_sheet == Some(true) {
-        let bytes = woad_text_file::read(file, MAX_FILE_BYTES).map_err(file_error)?;
-        let (mut lines, invalid_lines, report) = sheet::read(&bytes, &args.column).map_err(file_error)?;
+        let bytes = woad_text_file::read(LineLimitReader::new(file), MAX_FILE_BYTES).map_err(file_error)?;
+        let (mut lines, mut invalid_lines, report) = sheet::read(&bytes, &args.column).map_err(file_error)?;
         sheet::normalise_end_times(&mut lines);
+        sheet::reject_temporary_passwords(&mut lines, &mut invalid_lines);
         for column in report.unused_columns {
             print_note(&format!("Warning: {:?}: {}", column.heading, sheet::UNUSED_COLUMN_REASON));
         }
-        if report.lacks_status {
-            print_note(&format!("Warning: {}", sheet::MISSING_STATUS_WARNING));
-        }
+        lacks_status = report.lacks_status;
         (lines, invalid_lines)
     } else if args.column.is_empty() {
         read_json_lines(file).map_err(file_error)?
@@ -119,5 +119,8 @@ pub(crate) async fn run(operator: &OperatorContext, args: ImportLinesArgs) -> Re
     outcome.inspect_err(|_| {
         print_note("interrupted; what was imported is kept, and the same command resumes from there");
     })?;
+    if lacks_status {
+        return Err(CliError::Aborted(sheet::MISSING_STATUS_WARNING.to_owned()));
+    }
     if tally.errors.is_empty() { Ok(()) } else { Err(CliError::ImportIncomplete(tally.errors.len())) }
 }

@@ -6,13 +6,15 @@ use std::collections::BTreeMap;
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
+use woad_admin_api::JsonObject;
+use woad_admin_api::realm::{RealmSettingValues, UpdateRealmRequest};
 use woad_admin_api::{realm, user};
 
 use super::OperatorContext;
 use crate::admin::{ApiCall, Paginator};
 use crate::error::CliError;
 use crate::import::records::{DEFAULT_CONCURRENCY, Progress};
-use crate::import::{ImportReport, PlanSender, RowVerdict, file, indigo, keycloak, scim, voms};
+use crate::import::{EmailForecast, ImportReport, PlanSender, RowVerdict, file, indigo, keycloak, scim, voms};
 use crate::output::print_note;
 use crate::table::{array_field, format_cell, is_true};
 use crate::units::pluralise;
@@ -57,6 +59,9 @@ struct ImportOptions {
     /// Write nothing, and report what would happen.
     #[arg(long)]
     dry_run: bool,
+    /// Hold the realm's reminders and notices until you release them with `realm update --hold-emails false`.
+    #[arg(long)]
+    hold_emails: bool,
     /// Number of concurrent requests.
     #[arg(long, value_name = "NUMBER", default_value_t = DEFAULT_CONCURRENCY, value_parser = lines::parse_parallelism)]
     parallel: usize,
@@ -81,6 +86,22 @@ async fn load_voms_user_ids(
         }
     }
     Ok(user_ids)
+}
+
+async fn hold_emails(operator: &OperatorContext, realm: &str) -> Result<(), CliError> {
+    let settings = RealmSettingValues::from_iter([("hold_emails".to_owned(), true.into())]);
+    let body = UpdateRealmRequest { settings: Some(JsonObject(settings)), ..UpdateRealmRequest::default() };
+    operator.admin.call_with_retries(|| ApiCall::with_body(&realm::UPDATE, &[realm], &body)).await.map(drop)
+}
+
+/// Says whether the emails that follow are held, and how to change that.
+fn print_email_note(options: &ImportOptions, report: &ImportReport, is_already_held: bool) {
+    let realm = &options.realm;
+    if is_already_held || (options.hold_emails && !options.dry_run) {
+        print_note(&format!("emails are on hold; to send them: woadctl realm update {realm} --hold-emails false"));
+    } else if options.dry_run && !options.hold_emails && !report.emails.to_counts().is_empty() {
+        print_note("the emails would be sent within minutes of the import, unless you pass --hold-emails");
+    }
 }
 
 pub(crate) async fn run(operator: &OperatorContext, args: ImportArgs) -> Result<(), CliError> {
@@ -115,6 +136,10 @@ pub(crate) async fn run(operator: &OperatorContext, args: ImportArgs) -> Result<
     plan.resolve_duplicates(is_true(settings, "email_unique"));
     plan.check_signing_algorithm(&options.realm, &format_cell(settings, "access_token_alg"));
     print_note(&plan.summarise());
+    plan.report.emails = EmailForecast::new(settings, now_ms);
+    if options.hold_emails && !options.dry_run {
+        hold_emails(operator, &options.realm).await?;
+    }
     let progress = Progress::new(print_note);
     let sender = PlanSender {
         admin: &operator.admin,
@@ -125,6 +150,7 @@ pub(crate) async fn run(operator: &OperatorContext, args: ImportArgs) -> Result<
     };
     let result = sender.run(&mut plan).await;
     operator.output.print(&plan.report.sort_and_serialize(options.dry_run), ImportReport::render)?;
+    print_email_note(options, &plan.report, is_true(settings, "hold_emails"));
     result.inspect_err(|_| {
         print_note("interrupted; what was imported is kept, and the same command resumes from there");
     })?;

@@ -33,6 +33,9 @@ const UNSUPPORTED_FORMATS: [(&[u8], &str); 5] = [
     (b"<?xml", "--xml"),
 ];
 
+/// The maximum memory for the rows of the imported tables.
+const MAX_ROW_BYTES: u64 = 4 << 30;
+
 #[derive(Args)]
 pub(crate) struct DumpArgs {
     /// Database dump, plain or gzip-compressed; - for standard input.
@@ -73,6 +76,8 @@ struct DumpParser<'a> {
     /// Whether the dump sets up its session, which `--compact` omits, and whether that includes the time zone.
     has_preamble: bool,
     sets_time_zone: bool,
+    /// The remaining memory for rows, in bytes.
+    row_budget: u64,
 }
 
 type TokenStream<'a> = Peekable<SqlTokenizer<'a>>;
@@ -153,6 +158,7 @@ impl DumpParser<'_> {
     fn parse_insert(&mut self, tokens: &mut TokenStream<'_>) -> Result<(), String> {
         let schema = self.schema;
         let is_latin1 = self.is_latin1;
+        let mut row_budget = self.row_budget;
         skip_keywords(tokens, &["low_priority", "delayed", "high_priority", "ignore", "into"]);
         let table = self.parse_table_name(tokens).ok_or("an INSERT has no table name")?;
         let mut positions: Vec<usize> = (0..table.columns.len()).collect();
@@ -189,10 +195,13 @@ impl DumpParser<'_> {
             }
             table.total_rows += 1;
             if is_imported && (schema.should_keep_row)(table, &mut cells) {
+                let bytes = size_of_val(&*cells) + cells.iter().flatten().map(|cell| cell.len()).sum::<usize>();
+                row_budget = row_budget.checked_sub(bytes as u64).ok_or("the imported tables are larger than 4 GiB")?;
                 table.rows.push(cells);
             }
             consume_punctuation(tokens, b',');
         }
+        self.row_budget = row_budget;
         tokens.next().map_or(Ok(()), |_| Err(invalid_row))
     }
 
@@ -269,6 +278,7 @@ pub(super) fn parse(
         is_latin1: false,
         has_preamble: false,
         sets_time_zone: false,
+        row_budget: MAX_ROW_BYTES,
     };
     while let Some(statement) = statements.next_statement()? {
         parser.parse_statement(&statement).map_err(|reason| format!("line {}: {reason}", statements.line_number))?;

@@ -5,6 +5,8 @@ use std::io::{BufRead, Read as _};
 /// The maximum size of a statement or line. Dump programs start a new statement after `--net-buffer-length` bytes,
 /// which is 1 MiB by default and at most 16 MiB.
 const MAX_STATEMENT_BYTES: usize = 64 << 20;
+/// The maximum size of a dump when it is unpacked. Most of a large dump is in tables that are not imported.
+const MAX_DUMP_BYTES: u64 = 32 << 30;
 
 /// Reads statements one by one.
 pub(super) struct StatementReader<R> {
@@ -12,6 +14,7 @@ pub(super) struct StatementReader<R> {
     /// The current line, and the offset up to which it has been consumed.
     line: Vec<u8>,
     offset: usize,
+    total_bytes: u64,
     /// The number of the current line.
     pub(super) line_number: usize,
     /// Whether the dump program's opening comment has been seen, and whether its closing comment has.
@@ -21,7 +24,15 @@ pub(super) struct StatementReader<R> {
 
 impl<R: BufRead> StatementReader<R> {
     pub(super) const fn new(reader: R) -> Self {
-        Self { reader, line: Vec::new(), offset: 0, line_number: 0, has_header: false, has_footer: false }
+        Self {
+            reader,
+            line: Vec::new(),
+            offset: 0,
+            total_bytes: 0,
+            line_number: 0,
+            has_header: false,
+            has_footer: false,
+        }
     }
 
     fn next_line(&mut self) -> Result<bool, String> {
@@ -30,6 +41,10 @@ impl<R: BufRead> StatementReader<R> {
         self.line_number += 1;
         let read = self.reader.by_ref().take(MAX_STATEMENT_BYTES as u64 + 1).read_until(b'\n', &mut self.line);
         let length = read.map_err(|error| format!("cannot be read completely: {error}"))?;
+        self.total_bytes += length as u64;
+        if self.total_bytes > MAX_DUMP_BYTES {
+            return Err("is larger than 32 GiB when unpacked".to_owned());
+        }
         self.check_size(length).map(|()| length != 0)
     }
 

@@ -2,11 +2,13 @@
 //! file name.
 
 mod ldif;
+mod line_limit;
 mod records;
 mod workbook;
 mod workbook_limits;
+mod xls_limits;
 
-use std::io;
+use std::io::{self, Read};
 use std::path::PathBuf;
 
 use clap::Args;
@@ -21,9 +23,16 @@ use crate::error::CliError;
 use crate::import::records::{read_json_lines, sheet};
 use crate::input;
 use crate::output::print_note;
+use crate::units::format_bytes;
+pub(crate) use line_limit::LineLimitReader;
 
 /// Maximum file size in bytes, enough for about ten million users.
 pub(crate) const MAX_FILE_BYTES: u64 = 4 << 30;
+
+/// Maximum size of a workbook in bytes.
+const MAX_WORKBOOK_BYTES: u64 = 256 << 20;
+/// The number of bytes by which a workbook is recognised.
+const SIGNATURE_BYTES: u64 = 4;
 
 #[derive(Args)]
 pub(crate) struct ImportFileArgs {
@@ -49,6 +58,25 @@ fn parse_encoding(label: &str) -> Result<&'static Encoding, String> {
         .ok_or_else(|| "unknown encoding; expected a name such as windows-1252 or iso-8859-2".to_owned())
 }
 
+/// Reads a whole file, within the limits for a workbook or for text.
+fn read_limited(mut file: impl Read) -> io::Result<Zeroizing<Vec<u8>>> {
+    let mut bytes = Zeroizing::new(Vec::new());
+    file.by_ref().take(SIGNATURE_BYTES).read_to_end(&mut bytes)?;
+    let limit = if woad_user_list::sheet::is_workbook(&bytes) {
+        file.take(MAX_WORKBOOK_BYTES).read_to_end(&mut bytes)?;
+        MAX_WORKBOOK_BYTES
+    } else {
+        LineLimitReader::new(bytes.split_off(0).as_slice().chain(file))
+            .take(MAX_FILE_BYTES + 1)
+            .read_to_end(&mut bytes)?;
+        MAX_FILE_BYTES
+    };
+    if bytes.len() as u64 > limit {
+        return Err(io::Error::other(format!("is larger than {}", format_bytes(limit))));
+    }
+    Ok(bytes)
+}
+
 fn decode_text(bytes: &[u8], requested: Option<&'static Encoding>) -> io::Result<Zeroizing<String>> {
     let (text, legacy_encoding) = woad_user_list::encoding::decode(bytes, requested)?;
     if let Some(encoding) = legacy_encoding {
@@ -72,7 +100,7 @@ fn report_columns(plan: &mut ImportPlan, report: &SheetReport) {
 /// When the file cannot be read, or is in none of the supported formats.
 pub(crate) fn build_plan(args: &ImportFileArgs) -> Result<ImportPlan, CliError> {
     let file_error = |source| CliError::File { path: args.file.clone(), source };
-    let bytes = Zeroizing::new(input::read_bytes(&args.file, MAX_FILE_BYTES)?);
+    let bytes = read_limited(input::open_raw(&args.file)?).map_err(file_error)?;
     let is_workbook = woad_user_list::sheet::is_workbook(&bytes);
     let text = if is_workbook {
         workbook::convert_to_csv(&bytes, args.sheet.as_deref())

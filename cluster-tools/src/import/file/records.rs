@@ -10,6 +10,7 @@ use woad_user_list::date::{self, DateOrder};
 
 use super::super::ImportPlan;
 use super::super::plan::{RowRef, parse_typed};
+use crate::import::records::sheet::TEMPORARY_PASSWORD;
 use crate::import::records::{RecordKind, RecordLine};
 use crate::timestamp::{self, EpochMillis};
 
@@ -66,6 +67,7 @@ fn add_user(
     if let Some(Value::String(birthdate)) = record.get_mut("birthdate") {
         *birthdate = date::normalise(birthdate, order).map_err(|reason| format!("birthdate: {reason}"))?;
     }
+    let temporary = record.shift_remove(TEMPORARY_PASSWORD).is_some_and(|value| value != false);
     let mut fields: UserFields = parse_typed(record.into())?;
     fields.end_time_ms = (end != 0).then_some(end);
     fields.provenance = None;
@@ -79,7 +81,7 @@ fn add_user(
     plan.add_record(
         row_ref,
         key.to_owned(),
-        ImportRecordKind::User(Box::new(ImportedUser { fields, same_as, ..ImportedUser::default() })),
+        ImportRecordKind::User(Box::new(ImportedUser { fields, temporary, same_as, ..ImportedUser::default() })),
     );
     if is_repeated {
         return Ok(());
@@ -169,6 +171,33 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, lines: &[RecordLine], order: Op
     for line in lines {
         if let Err((label, reason)) = add_record(plan, &keys, line, order) {
             plan.reject((&format!("line {}", line.number), &label), reason);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+    use crate::import::ImportReport;
+    use crate::import::records::read_json_lines;
+
+    proptest! {
+        #[test]
+        fn unknown_member_of_a_json_line_is_reported_without_its_value(
+            members in prop::sample::select(&[
+                r#""kind":"user","user_name":"kai""#, r#""kind":"group","full_name":"lab""#,
+                r#""kind":"membership","user":"kai","group":"lab""#, r#""kind":"manager","user":"kai","group":"lab""#,
+            ][..]),
+            name in "new[a-z_]{1,12}",
+        ) {
+            let (lines, _) = read_json_lines(format!(r#"{{{members},"{name}":"s3cret"}}"#).as_bytes()).unwrap();
+            let mut plan = ImportPlan::default();
+            add_to_plan(&mut plan, &lines, None);
+            let dry_run = false;
+            let report = ImportReport::render(&plan.report.sort_and_serialize(dry_run));
+            prop_assert!(report.contains(&name) && !report.contains("s3cret"), "{}", report);
         }
     }
 }

@@ -7,6 +7,7 @@ use calamine::{Cell, Data, DataRef, Reader as _, SheetVisible, Sheets};
 use zeroize::Zeroizing;
 
 use super::workbook_limits::{self, WorkbookError, WorkbookSize};
+use super::xls_limits;
 
 /// No user list is wider than this. A stray cell far to the right would otherwise make every row that long.
 const MAX_COLUMNS: u32 = 256;
@@ -75,6 +76,8 @@ fn format_cell_value(cell: &Data) -> String {
 pub(super) fn convert_to_csv(bytes: &[u8], requested: Option<&str>) -> io::Result<Zeroizing<String>> {
     if bytes.starts_with(b"PK") {
         workbook_limits::check_archive(bytes).map_err(io::Error::other)?;
+    } else {
+        xls_limits::check(bytes).map_err(io::Error::other)?;
     }
     let book = calamine::open_workbook_auto_from_rs(Cursor::new(bytes));
     let mut book = book.map_err(|_| io::Error::other(WorkbookError::Unreadable))?;

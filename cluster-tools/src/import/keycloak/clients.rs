@@ -1,24 +1,24 @@
 //! Imports Keycloak's clients.
 
-use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+use serde_json::{Map, Value, json};
 use woad_admin_api::import::{ImportRecordKind, ImportedClient, client_key};
 
 use super::super::plan::prune_empty;
 use super::super::{ImportPlan, RowVerdict};
+use super::client_tokens::{self, RealmContext};
 use super::export::RealmExport;
 use super::flows::{BROWSER, DIRECT_GRANT, FlowEffect};
 use super::inventory::Omissions;
-use super::{
-    array_field, get_bool, get_field, get_str, get_strs, get_u64, is_enabled, is_set, mappers, roles, unmasked_secret,
-};
+use super::mappers::AttributeUsage;
+use super::{array_field, get_bool, get_field, get_str, get_strs, get_u64, is_enabled, is_set, unmasked_secret};
 
 /// Keycloak's built-in clients.
 pub(super) const BUILT_IN_CLIENTS: [&str; 6] =
     ["account", "account-console", "admin-cli", "broker", "realm-management", "security-admin-console"];
-/// Prefixes of the scopes that grant privileges in Woad. In Keycloak they were ordinary names.
-const PRIVILEGED_SCOPE_PREFIXES: [&str; 5] = ["iam:", "scim", "registration", "voms:", "proxy:"];
 
-fn map_fields(client: &Value, realm: &Value, scopes: &[&str]) -> Result<Value, &'static str> {
+fn map_fields(client: &Value, realm: &Value) -> Result<Value, &'static str> {
     let attributes = get_field(client, "attributes");
     let is_public = is_set(client, "publicClient");
     let method = match get_str(client, "clientAuthenticatorType") {
@@ -70,7 +70,7 @@ fn map_fields(client: &Value, realm: &Value, scopes: &[&str]) -> Result<Value, &
     let uses_jwks_url = is_set(attributes, "use.jwks.url");
     Ok(json!({
         "client_name": Some(get_str(client, "name")).filter(|name| !name.starts_with("${")), "client_description": get_str(client, "description"),
-        "client_uri": to_absolute(get_str(client, "baseUrl")), "token_endpoint_auth_method": method, "scope": scopes.join(" "),
+        "client_uri": to_absolute(get_str(client, "baseUrl")), "token_endpoint_auth_method": method,
         "grant_types": grants.iter().filter(|(_, enabled)| *enabled && can_request_tokens).map(|(name, _)| name).collect::<Vec<_>>(),
         "redirect_uris": redirects, "post_logout_redirect_uris": logouts, "backchannel_logout_uri": get_str(attributes, "backchannel.logout.url"),
         "jwks_uri": (has_keys && uses_jwks_url).then(|| get_str(attributes, "jwks.url")), "jwk": (has_keys && !uses_jwks_url).then(|| get_str(attributes, "jwks.string")),
@@ -104,93 +104,89 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, omissions: &mut Omissions, expo
         .iter()
         .partition(|client| BUILT_IN_CLIENTS.contains(&get_str(client, "clientId")));
     plan.skip_rows("clients", built_in.len(), "Keycloak's built-in clients");
+    let context = RealmContext { realm, attributes: AttributeUsage::collect(export), target_id: realm_id };
     for client in custom {
         let id = get_str(client, "clientId");
-        let default_scopes = ["profile", "email", "address", "phone", "offline_access"];
-        let row_ref = ("clients", id);
-        if get_str(client, "protocol") == "saml" {
-            plan.reject(row_ref, "it is a SAML client");
-            continue;
+        if let Err(reason) = add_client(plan, omissions, client, &context, disabled_accounts.contains(&id)) {
+            plan.reject(("clients", id), reason);
         }
-        let chosen = [get_strs(client, "defaultClientScopes"), get_strs(client, "optionalClientScopes")].concat();
-        let chosen = if client.get("defaultClientScopes").is_some() { chosen } else { default_scopes.to_vec() };
-        let (limited_scopes, chosen): (Vec<&str>, Vec<&str>) =
-            chosen.into_iter().partition(|scope| roles::is_scope_limited_to_roles(realm, scope));
-        let (privileged, scopes): (Vec<&str>, Vec<&str>) = ["openid"]
-            .into_iter()
-            .chain(chosen)
-            .partition(|scope| PRIVILEGED_SCOPE_PREFIXES.iter().any(|prefix| scope.starts_with(prefix)));
-        let mut fields = match map_fields(client, realm, &scopes) {
-            Ok(fields) => fields,
-            Err(reason) => {
-                plan.reject(row_ref, reason);
-                continue;
-            }
-        };
-        omissions.check_members("clients", id, client);
-        omissions.check_members("client attributes", id, get_field(client, "attributes"));
-        mappers::report(omissions, client, realm);
-        for scope in privileged {
-            plan.report_row(
-                RowVerdict::Altered,
-                row_ref,
-                format!("without the scope {scope}, which grants privileges in Woad"),
-            );
-        }
-        let flows = evaluate_flows(client, realm);
-        let requires_mfa = flows.iter().any(|flow| flow.requires_mfa);
-        let has_disabled_account = disabled_accounts.contains(&id);
-        if let Some(Value::Array(grants)) = fields.get_mut("grant_types").filter(|_| has_disabled_account) {
-            grants.retain(|grant| grant != "client_credentials");
-        }
-        let limited_reason = format!(
-            "without the scopes {}, which Keycloak limits to certain roles: add them after creating a scope policy",
-            limited_scopes.join(" ")
-        );
-        let has_full_scope = get_bool(client, "fullScopeAllowed").unwrap_or(!is_set(client, "consentRequired"));
-        for (applies, reason) in [
-            (client.get("authorizationSettings").is_some(), "without its authorization policies"),
-            (!limited_scopes.is_empty(), limited_reason.as_str()),
-            (has_disabled_account, "without client_credentials, because its service account is disabled"),
-            (
-                requires_mfa && is_set(client, "directAccessGrantsEnabled"),
-                "requires a second factor, so it cannot use the password grant",
-            ),
-            (
-                !has_full_scope && roles::has_realm_roles(realm),
-                "gets all realm roles of its users, although fullScopeAllowed is off",
-            ),
-        ] {
-            if applies {
-                plan.report_row(RowVerdict::Urgent, row_ref, reason);
-            }
-        }
-        let restriction = flows.iter().find_map(|flow| flow.restrictions.first());
-        let is_enabled = is_enabled(client);
-        if let Some(restriction) = restriction.filter(|_| is_enabled) {
-            let command = shlex::try_join(["woadctl", "client", "resume", realm_id, id]).unwrap_or_default();
-            let reason = format!(
-                "is suspended, because its authentication flow {restriction}; restrict its access as necessary, then: {command}"
-            );
-            plan.report_row(RowVerdict::Urgent, row_ref, reason);
-        }
-        prune_empty(&mut fields);
-        let Value::Object(mut fields) = fields else { continue };
-        if requires_mfa {
-            fields.insert("require_second_factor".to_owned(), true.into());
-        }
-        let secret = unmasked_secret(get_str(client, "secret"));
-        let disabled = !is_enabled || restriction.is_some();
-        plan.add_record(
-            row_ref,
-            client_key(id),
-            ImportRecordKind::Client(Box::new(ImportedClient {
-                id: id.to_owned(),
-                fields,
-                secret,
-                disabled,
-                ..ImportedClient::default()
-            })),
-        );
     }
+}
+
+/// Adds the fields by which Woad enforces a client's flows. Returns whether a condition remains that Woad cannot
+/// enforce, so that the client must be suspended.
+fn add_flow_conditions(
+    plan: &mut ImportPlan,
+    fields: &mut Map<String, Value>,
+    client: &Value,
+    context: &RealmContext<'_>,
+) -> bool {
+    let id = get_str(client, "clientId");
+    let flows = evaluate_flows(client, context.realm);
+    if flows.iter().any(|flow| flow.requires_mfa) {
+        fields.insert("require_second_factor".to_owned(), true.into());
+        if is_set(client, "directAccessGrantsEnabled") {
+            let reason = "requires a second factor, so it cannot use the password grant";
+            plan.report_row(RowVerdict::Urgent, ("clients", id), reason);
+        }
+    }
+    let mut restriction = flows.iter().find_map(|flow| flow.restrictions.first()).map(String::as_str);
+    let required_roles: BTreeSet<&String> = flows.iter().flat_map(|flow| &flow.required_roles).collect();
+    if required_roles.len() == 1 {
+        fields.insert("restrict_access".to_owned(), true.into());
+        fields.insert("access_roles".to_owned(), json!(required_roles));
+    } else if !required_roles.is_empty() {
+        restriction = restriction.or(Some("requires several roles at once"));
+    }
+    if let Some(restriction) = restriction.filter(|_| is_enabled(client)) {
+        let command = shlex::try_join(["woadctl", "client", "resume", context.target_id, id]).unwrap_or_default();
+        let reason = format!(
+            "is suspended, because its authentication flow {restriction}; restrict its access as necessary, then: {command}"
+        );
+        plan.report_row(RowVerdict::Urgent, ("clients", id), reason);
+    }
+    restriction.is_some()
+}
+
+/// Adds a client with its claims. The error is the reason why it cannot be imported.
+fn add_client(
+    plan: &mut ImportPlan,
+    omissions: &mut Omissions,
+    client: &Value,
+    context: &RealmContext<'_>,
+    has_disabled_account: bool,
+) -> Result<(), &'static str> {
+    let id = get_str(client, "clientId");
+    let row_ref = ("clients", id);
+    if get_str(client, "protocol") == "saml" {
+        return Err("it is a SAML client");
+    }
+    // Its claims would otherwise be added to the earlier client.
+    if plan.contains(&client_key(id)) {
+        return Err("an earlier client has the same ID");
+    }
+    let mut fields = map_fields(client, context.realm)?;
+    omissions.check_members("clients", id, client);
+    omissions.check_members("client attributes", id, get_field(client, "attributes"));
+    if let Some(Value::Array(grants)) = fields.get_mut("grant_types").filter(|_| has_disabled_account) {
+        grants.retain(|grant| grant != "client_credentials");
+        let reason = "without client_credentials, because its service account is disabled";
+        plan.report_row(RowVerdict::Urgent, row_ref, reason);
+    }
+    if client.get("authorizationSettings").is_some() {
+        plan.report_row(RowVerdict::Urgent, row_ref, "without its authorization policies");
+    }
+    let mut fields = std::mem::take(fields.as_object_mut().ok_or("it has no fields")?);
+    fields.extend(client_tokens::add_to_plan(plan, omissions, client, context));
+    let is_restricted = add_flow_conditions(plan, &mut fields, client, context);
+    fields.retain(|_, value| prune_empty(value));
+    let imported = ImportedClient {
+        id: id.to_owned(),
+        fields,
+        secret: unmasked_secret(get_str(client, "secret")),
+        disabled: !is_enabled(client) || is_restricted,
+        ..ImportedClient::default()
+    };
+    plan.add_record(row_ref, client_key(id), ImportRecordKind::Client(Box::new(imported)));
+    Ok(())
 }

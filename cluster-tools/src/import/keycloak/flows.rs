@@ -1,9 +1,9 @@
-//! Translates Keycloak's authentication flows. A flow that does more than ask for a password and a second factor may
-//! keep users out, so its clients arrive suspended.
+//! Translates Keycloak's authentication flows. A flow that does more than ask for a password, a second factor and a
+//! role of its client may keep users out, so its clients arrive suspended.
 
 use serde_json::Value;
 
-use super::{array_field, get_field, get_str};
+use super::{array_field, get_field, get_str, is_set, roles};
 
 const PASSWORD_STEPS: [&str; 3] =
     ["auth-username-password-form", "auth-password-form", "direct-grant-validate-password"];
@@ -41,6 +41,8 @@ pub(super) const DIRECT_GRANT: FlowBinding =
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct FlowEffect {
     pub(super) requires_mfa: bool,
+    /// The roles of the client without which the flow denies access.
+    pub(super) required_roles: Vec<String>,
     /// The reasons why the flow may keep out users whom Woad would admit.
     pub(super) restrictions: Vec<String>,
     /// The further ways to sign in, which Woad does not offer.
@@ -51,6 +53,21 @@ pub(super) struct FlowEffect {
 
 fn find_flow<'a>(realm: &'a Value, member: &str, name: &str) -> Option<&'a Value> {
     array_field(realm, "authenticationFlows").iter().find(|flow| get_str(flow, member) == name)
+}
+
+fn iter_enabled_steps(flow: &Value) -> impl Iterator<Item = &Value> + Clone {
+    array_field(flow, "authenticationExecutions").iter().filter(|step| get_str(step, "requirement") != "DISABLED")
+}
+
+/// Returns the client's role if a conditional subflow does nothing but deny access to the users who lack it.
+fn find_required_role(realm: &Value, client_id: &str, subflow: &Value) -> Option<String> {
+    let find_step = |name| iter_enabled_steps(subflow).find(|step| get_str(step, "authenticator") == name);
+    find_step("deny-access-authenticator").filter(|_| iter_enabled_steps(subflow).count() == 2)?;
+    let alias = get_str(find_step("conditional-user-role")?, "authenticatorConfig");
+    let config = array_field(realm, "authenticatorConfig").iter().find(|config| get_str(config, "alias") == alias)?;
+    let config = Some(get_field(config, "config")).filter(|config| is_set(config, "negate"))?;
+    let role = get_str(config, "condUserRole").strip_prefix(client_id)?.strip_prefix('.')?;
+    roles::list_client_roles(realm, client_id).find(|defined| *defined == role).map(str::to_owned)
 }
 
 impl FlowEffect {
@@ -68,7 +85,7 @@ impl FlowEffect {
         let mut effect = Self::default();
         match flow {
             Some(flow) => {
-                effect.add_steps(realm, flow, "");
+                effect.add_steps(realm, get_str(client, "clientId"), flow, "");
                 effect.restrictions.extend((!effect.has_password).then(|| "accepts no password".to_owned()));
             }
             // Keycloak creates its own flows if the file has none.
@@ -79,10 +96,11 @@ impl FlowEffect {
     }
 
     /// Adds the steps of a flow. `requirement` is that of the subflow, and empty for a top-level flow.
-    fn add_steps(&mut self, realm: &Value, flow: &Value, requirement: &str) {
-        let steps = array_field(flow, "authenticationExecutions")
-            .iter()
-            .filter(|step| get_str(step, "requirement") != "DISABLED");
+    fn add_steps(&mut self, realm: &Value, client_id: &str, flow: &Value, requirement: &str) {
+        if let Some(role) = find_required_role(realm, client_id, flow).filter(|_| requirement == "CONDITIONAL") {
+            return self.required_roles.push(role);
+        }
+        let steps = iter_enabled_steps(flow);
         let is_optional = requirement == "CONDITIONAL"
             && steps.clone().any(|step| get_str(step, "authenticator") == HAS_FACTOR_CONDITION);
         for step in steps {
@@ -108,6 +126,7 @@ impl FlowEffect {
                 (alias, _) => match find_flow(realm, "alias", alias) {
                     Some(subflow) => self.add_steps(
                         realm,
+                        client_id,
                         subflow,
                         if step_requirement == "CONDITIONAL" { "CONDITIONAL" } else { "REQUIRED" },
                     ),

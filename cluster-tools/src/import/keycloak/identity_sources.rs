@@ -137,6 +137,14 @@ fn add_directory(plan: &mut ImportPlan, component: &Value, realm_id: &str) -> St
             "without its mappers, and not synchronised: run woadctl source test {realm_id} {id}, then set --sync-every"
         ),
     );
+    // Keycloak searches one level unless this is 2.
+    if get_str(config, "searchScope") != "2" {
+        let reason = format!(
+            "Keycloak admitted only the users directly below usersDn, but Woad searches the whole subtree; if that has \
+             other users, exclude them with woadctl source update {realm_id} {id} --filter"
+        );
+        plan.report_row(RowVerdict::Urgent, row_ref, reason);
+    }
     id
 }
 
@@ -157,6 +165,9 @@ pub(super) fn add_to_plan(
     for component in list_components(realm, "org.keycloak.storage.UserStorageProvider") {
         if get_str(component, "providerId") == "ldap" {
             sources.directories.insert(get_str(component, "id").to_owned(), add_directory(plan, component, realm_id));
+            let name = get_str(component, "name");
+            omissions.check_members("directories", name, component);
+            omissions.check_members("directory settings", name, get_field(component, "config"));
         } else {
             plan.reject(("user federation", get_str(component, "name")), "only LDAP directories are imported");
         }

@@ -1,7 +1,7 @@
 //! Reports the members of an export that are not imported and differ from Keycloak's defaults. `members.txt` lists the
 //! known ones.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use serde_json::Value;
@@ -49,11 +49,11 @@ fn judge_member(kind: &str, name: &str, value: &Value) -> Option<RowVerdict> {
 /// The omissions of an import, each with the names of the objects that it affects. A realm can have many users, so they
 /// share one line.
 #[derive(Default)]
-pub(super) struct Omissions(BTreeMap<(RowVerdict, &'static str, String), Vec<String>>);
+pub(super) struct Omissions(BTreeMap<(RowVerdict, &'static str, String), BTreeSet<String>>);
 
 impl Omissions {
     pub(super) fn add(&mut self, verdict: RowVerdict, kind: &'static str, object_name: &str, reason: String) {
-        self.0.entry((verdict, kind, reason)).or_default().push(object_name.to_owned());
+        self.0.entry((verdict, kind, reason)).or_default().insert(object_name.to_owned());
     }
 
     /// Adds the members of an object. It never adds their values, which may be secret.
@@ -71,7 +71,7 @@ impl Omissions {
 
     pub(super) fn report(self, plan: &mut ImportPlan) {
         for ((verdict, kind, reason), names) in self.0 {
-            plan.report_row(verdict, (kind, &names.join(", ")), reason);
+            plan.report_row(verdict, (kind, &Vec::from_iter(names).join(", ")), reason);
         }
     }
 }
@@ -108,13 +108,21 @@ mod tests {
             pointer in prop::sample::select(&[
                 "", "/attributes", "/clients/0", "/clients/0/attributes", "/users/0", "/groups/0", "/groups/0/subGroups/0",
                 "/identityProviders/0", "/identityProviders/0/config", "/roles/realm/0", "/clientScopes/0", "/components",
+                "/clients/0/protocolMappers/0", "/clients/0/protocolMappers/0/config",
+                "/components/org.keycloak.storage.UserStorageProvider/0",
+                "/components/org.keycloak.storage.UserStorageProvider/0/config",
             ][..]),
             name in "new[A-Za-z.]{1,12}",
             value in prop::sample::select(vec![json!("s3cret"), json!(["s3cret"]), json!({ "a": "s3cret" }), json!(0)]),
         ) {
             let mut realm = json!({
-                "realm": "x", "attributes": {}, "clients": [{ "clientId": "app", "attributes": {} }], "users": [{ "username": "kai" }],
-                "roles": { "realm": [{ "name": "editor" }] }, "clientScopes": [{ "name": "data" }], "components": {},
+                "realm": "x", "attributes": {}, "users": [{ "username": "kai" }],
+                "clients": [{
+                    "clientId": "app", "attributes": {},
+                    "protocolMappers": [{ "protocolMapper": "oidc-hardcoded-claim-mapper", "config": { "claim.name": "a" } }],
+                }],
+                "components": { "org.keycloak.storage.UserStorageProvider": [{ "name": "lab", "providerId": "ldap", "config": {} }] },
+                "roles": { "realm": [{ "name": "editor" }] }, "clientScopes": [{ "name": "data" }],
                 "groups": [{ "name": "a", "subGroups": [{ "name": "b" }] }],
                 "identityProviders": [{ "alias": "google", "providerId": "google", "config": {} }],
             });

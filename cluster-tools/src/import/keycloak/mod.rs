@@ -1,5 +1,7 @@
 //! Imports a realm export from Keycloak.
 
+mod client_scopes;
+mod client_tokens;
 mod clients;
 mod export;
 mod flows;
@@ -128,10 +130,13 @@ fn add_signing_keys(plan: &mut ImportPlan, realm: &Value) {
     {
         let der: String = get_str(config, "privateKey").lines().filter(|line| !line.starts_with("-----")).collect();
         let Some(derived) = derive_kid(&der) else {
-            plan.reject(
-                ("keys", name),
-                "the export does not have its private key, or the key has fewer than 2048 bits",
-            );
+            let is_missing = unmasked_secret(&der).is_none();
+            let reason = if is_missing {
+                "the export does not have its private key"
+            } else {
+                "it is not a valid RSA key of 2048 bits or more"
+            };
+            plan.reject(("keys", name), reason);
             continue;
         };
         let kid = Some(get_str(config, "kid")).filter(|kid| !kid.is_empty()).unwrap_or(&derived).to_owned();

@@ -1,6 +1,6 @@
 //! Imports realm roles, client roles and their assignments. Keycloak's built-in roles are skipped.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 use woad_admin_api::import::ImportRecordKind;
@@ -56,10 +56,47 @@ pub(super) fn is_scope_limited_to_roles(realm: &Value, scope: &str) -> bool {
     mappings.any(|mapping| get_str(mapping, "clientScope") == scope && get_strs(mapping, "roles") != ["offline_access"])
 }
 
-/// Returns whether the realm has roles of its own, which Woad puts in the tokens of every client.
-pub(super) fn has_realm_roles(realm: &Value) -> bool {
-    let mut names = array_field(get_field(realm, "roles"), "realm").iter().map(|role| get_str(role, "name"));
-    names.any(|name| !BUILT_IN_ROLES.contains(&name) && !name.starts_with(DEFAULT_ROLE_PREFIX))
+/// Lists the realm's own roles, which Woad puts in the tokens of every client.
+pub(super) fn list_realm_roles(realm: &Value) -> impl Iterator<Item = &str> {
+    let names = array_field(get_field(realm, "roles"), "realm").iter().map(|role| get_str(role, "name"));
+    names.filter(|name| !BUILT_IN_ROLES.contains(name) && !name.starts_with(DEFAULT_ROLE_PREFIX))
+}
+
+/// Lists the roles that a client defines.
+pub(super) fn list_client_roles<'a>(realm: &'a Value, client: &str) -> impl Iterator<Item = &'a str> + use<'a> {
+    array_field(get_field(get_field(realm, "roles"), "client"), client).iter().map(|role| get_str(role, "name"))
+}
+
+/// Lists the clients that define roles of their own.
+pub(super) fn list_clients_with_roles(realm: &Value) -> impl Iterator<Item = &str> {
+    let clients = get_field(get_field(realm, "roles"), "client").as_object().into_iter().flatten();
+    let ids = clients.map(|(id, _)| id.as_str());
+    ids.filter(|id| list_client_roles(realm, id).any(|role| map_role_name(id, role).is_some()))
+}
+
+/// Lists the realm roles that a client without `fullScopeAllowed` may see: those that are mapped to it or to one of
+/// these scopes, and the roles that they include.
+pub(super) fn list_allowed_realm_roles<'a>(realm: &'a Value, client: &str, scopes: &[&str]) -> BTreeSet<&'a str> {
+    let applies =
+        |mapping: &&Value| get_str(mapping, "client") == client || scopes.contains(&get_str(mapping, "clientScope"));
+    let mappings = array_field(realm, "scopeMappings").iter().filter(applies);
+    let mut pending: Vec<&str> = mappings.flat_map(|mapping| get_strs(mapping, "roles")).collect();
+    let mut allowed = BTreeSet::new();
+    while let Some(name) = pending.pop() {
+        if allowed.insert(name) {
+            let role =
+                array_field(get_field(realm, "roles"), "realm").iter().find(|role| get_str(role, "name") == name);
+            pending.extend(role.into_iter().flat_map(|role| get_strs(get_field(role, "composites"), "realm")));
+        }
+    }
+    allowed
+}
+
+/// Returns whether some roles of `other` are mapped to a client, so that it may see them.
+pub(super) fn has_scope_mapping(realm: &Value, client: &str, other: &str) -> bool {
+    array_field(get_field(realm, "clientScopeMappings"), other)
+        .iter()
+        .any(|mapping| get_str(mapping, "client") == client)
 }
 
 /// Returns the maximum nesting depth of the roles that a role includes. Included roles must be imported first.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use base64::Engine as _;
 use base64::prelude::{BASE64_STANDARD, BASE64_STANDARD_NO_PAD};
 use serde_json::{Value, json};
-use woad_admin_api::import::{ImportRecordKind, ImportedPasskey, ImportedUser};
+use woad_admin_api::import::{ImportRecordKind, ImportedPasskey, ImportedUser, MFA_GROUP};
 use woad_admin_api::user::{LinkedAccount, ProviderProtocol};
 
 use super::super::plan::{RowRef, encode_base64, non_empty_secret, parse_typed};
@@ -18,6 +18,10 @@ use super::{array_field, get_bool, get_field, get_str, get_strs, is_set, roles};
 /// Attributes that Keycloak stores for users from a directory.
 const DIRECTORY_ATTRIBUTES: [&str; 5] =
     ["LDAP_ID", "LDAP_ENTRY_DN", "KERBEROS_PRINCIPAL", "createTimestamp", "modifyTimestamp"];
+
+const PASSWORD_ACTION: &str = "UPDATE_PASSWORD";
+/// The required actions that make a user add a second factor.
+const FACTOR_ACTIONS: [&str; 2] = ["CONFIGURE_TOTP", "webauthn-register"];
 
 /// Formats an attribute, which a handwritten file may give as a single value. In Woad an attribute has one value, so
 /// multiple values are joined with commas.
@@ -202,9 +206,12 @@ fn add_user(
     let email = get_str(user, "email");
     let key = if id.is_empty() { format!("person:name:{}", row_ref.1.to_lowercase()) } else { format!("person:{id}") };
     let directory = sources.directories.get(get_str(user, "federationLink"));
+    let actions = get_strs(user, "requiredActions");
     let mut extra = ImportedUser {
         created_ms: user.get("createdTimestamp").and_then(Value::as_u64).unwrap_or_default(),
-        temporary: get_strs(user, "requiredActions").contains(&"UPDATE_PASSWORD"),
+        temporary: actions.contains(&PASSWORD_ACTION),
+        must_add_factor: actions.iter().any(|action| FACTOR_ACTIONS.contains(action)),
+        is_existing_password: true,
         manager: directory
             .map(|source_id| (source_id.clone(), get_str(get_field(user, "attributes"), "LDAP_ID").to_owned())),
         ..ImportedUser::default()
@@ -219,13 +226,18 @@ fn add_user(
     key
 }
 
-fn describe_lost_action(action: &str) -> String {
-    let remedy = match action {
-        "CONFIGURE_TOTP" | "webauthn-register" => ": add them to one of the realm's --mfa-required-groups",
-        "TERMS_AND_CONDITIONS" | "terms_and_conditions" => ": create an acceptable use policy with woadctl aup create",
-        _ => "",
-    };
-    format!("can sign in without the required action {action}{remedy}")
+fn report_required_actions(omissions: &mut Omissions, user: &Value) {
+    for action in get_strs(user, "requiredActions").into_iter().filter(|action| *action != PASSWORD_ACTION) {
+        let lost = format!("can sign in without the required action {action}");
+        let (verdict, reason) = if FACTOR_ACTIONS.contains(&action) {
+            (RowVerdict::Altered, format!("in place of {action}, the group {MFA_GROUP} requires a second factor"))
+        } else if action.eq_ignore_ascii_case("TERMS_AND_CONDITIONS") {
+            (RowVerdict::Urgent, format!("{lost}: create an acceptable use policy with woadctl aup create"))
+        } else {
+            (RowVerdict::Urgent, lost)
+        };
+        omissions.add(verdict, "users", get_str(user, "username"), reason);
+    }
 }
 
 pub(super) fn add_to_plan(
@@ -263,9 +275,7 @@ pub(super) fn add_to_plan(
             let key = add_user(plan, (file, name), user, &export.realm, host, sources);
             roles::add_assignments(plan, (file, name), user, &key);
             omissions.check_members("users", name, user);
-            for action in get_strs(user, "requiredActions").into_iter().filter(|action| *action != "UPDATE_PASSWORD") {
-                omissions.add(RowVerdict::Urgent, "users", name, describe_lost_action(action));
-            }
+            report_required_actions(omissions, user);
             for path in get_strs(user, "groups") {
                 let group = keys.get(&format!("/{}", path.trim_start_matches('/'))).map_or("group:", String::as_str);
                 plan.add_membership((file, &format!("{name}: {path}")), &key, group);

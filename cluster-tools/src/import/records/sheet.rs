@@ -1,5 +1,6 @@
 //! Converts the users of a spreadsheet to import records.
 
+use std::collections::BTreeSet;
 use std::io;
 
 use serde_json::{Map, Value};
@@ -14,6 +15,9 @@ pub(crate) const UNUSED_COLUMN_REASON: &str = "this column is not imported; --co
 /// The warning for another product's export without a status column.
 pub(crate) const MISSING_STATUS_WARNING: &str =
     "the list has no status column, so closed accounts are imported as active; export it with the status";
+
+/// The field of a user record that marks its password as temporary.
+pub(crate) const TEMPORARY_PASSWORD: &str = "temporary_password";
 
 /// Reads a sheet. Returns its records, its invalid lines and the report on its columns.
 ///
@@ -47,8 +51,21 @@ pub(crate) fn normalise_end_times(lines: &mut [RecordLine]) {
     }
 }
 
+/// Rejects the rows with a temporary password, which `woadctl import --file` cannot set.
+pub(crate) fn reject_temporary_passwords(lines: &mut Vec<RecordLine>, invalid_lines: &mut Vec<InvalidLine>) {
+    let is_temporary =
+        |line: &&RecordLine| line.kind == RecordKind::User && line.record().contains_key(TEMPORARY_PASSWORD);
+    let numbers: BTreeSet<usize> = lines.iter().filter(is_temporary).map(|line| line.number).collect();
+    lines.retain(|line| !numbers.contains(&line.number));
+    let reason = "its password must be changed at the first sign-in, which only woadctl import file supports";
+    invalid_lines.extend(numbers.into_iter().map(|number| InvalidLine { number, reason: reason.to_owned() }));
+}
+
 /// Converts a row to a user record, and a membership record for each group.
-fn to_records(number: usize, user: SheetUser) -> Vec<RecordLine> {
+fn to_records(number: usize, mut user: SheetUser) -> Vec<RecordLine> {
+    if user.must_change_password && user.fields.contains_key("password") {
+        user.fields.insert(TEMPORARY_PASSWORD.to_owned(), true.into());
+    }
     let mut records = vec![RecordLine::new(number, RecordKind::User, user.fields)];
     for group in user.groups {
         let mut pair = Map::new();

@@ -160,7 +160,7 @@ fn client_rows(view: &View<'_>, realm: &Realm, client: &StoredRecord<Clients>) -
     checks.push(("old-secret", has_old_secret(&client.row, view.now())?));
     checks.push(("owner-exempt", is_exempt_from_owners(view, client)?));
     let default_profile = realm.default_profile()?;
-    let profile = JwtProfile::choose(&client.row.scopes()?, default_profile);
+    let profile = JwtProfile::for_client(&client.row, &client.row.scopes()?, realm)?;
     checks.push(("wlcg-algorithm", profile != default_profile && is_rejected_by_storm(realm, profile)?));
     let id = client.client_id().as_str();
     let mut rows = finding_rows(Some(id), &client.row.client_name, &checks);

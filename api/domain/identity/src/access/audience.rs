@@ -18,6 +18,12 @@ pub(crate) fn can_carry_roles(client: &StoredRecord<Clients>, application: &str)
         || Mutant::RolesOfAnyAudience.is_active()
 }
 
+/// Whether a token is only for the client itself, and for the audiences that an administrator has configured for it.
+/// Only then may a custom claim set `roles` in it, because other services would take the values for their own roles.
+pub(crate) fn is_own_audience(client: &StoredRecord<Clients>, audience: &Audience) -> bool {
+    audience.values().iter().all(|value| value == client.client_id().as_str() || client.row.has_default_audience(value))
+}
+
 /// Whether the client, or any client among the audiences, accepts only users who presented a second factor.
 pub(crate) fn requires_second_factor(
     read: &impl Read,
@@ -30,12 +36,8 @@ pub(crate) fn requires_second_factor(
     if Mutant::AudienceMfaIgnored.is_active() {
         return Ok(false);
     }
-    for id in audience
-        .or_default(&client.row.default_audiences)
-        .values()
-        .iter()
-        .filter_map(|value| ClientId::parse(value).ok())
-    {
+    let audience = client.row.audience_for_scopes(audience, |_| false);
+    for id in audience.values().iter().filter_map(|value| ClientId::parse(value).ok()) {
         if read.get::<Clients>(&(client.realm_id().clone(), id))?.is_some_and(|target| target.row.require_second_factor)
         {
             return Ok(true);

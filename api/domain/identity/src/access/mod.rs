@@ -65,7 +65,7 @@ use raft_store_core::{AbortError, AuditChain, PermissionDenial, Read, Tx};
 use serde_json::Value;
 
 pub use account_part::AccountPart;
-pub(crate) use audience::{can_carry_roles, requires_second_factor, roles_require_second_factor};
+pub(crate) use audience::{can_carry_roles, is_own_audience, requires_second_factor, roles_require_second_factor};
 pub use batch_check::check_permissions;
 pub use caller::{Caller, Principal};
 pub use cli_login::authorize_cli_login;

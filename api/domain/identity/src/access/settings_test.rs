@@ -13,7 +13,8 @@ use crate::testing::{root, vo};
 use crate::tokens::token::testing::TokenFixture;
 
 /// The settings that administrators may change without an operator.
-const ADMINISTRATOR_SETTINGS: [&str; 36] = [
+const ADMINISTRATOR_SETTINGS: [&str; 37] = [
+    "hold_emails",
     "second_factor_for",
     "second_factor_groups",
     "trusted_device_days",

@@ -1,7 +1,5 @@
 //! The audience of a token, requested with `resource` (RFC 8707), `aud` or `audience`.
 
-use std::borrow::Cow;
-
 use url::Url;
 
 /// Maximum number of audiences in one token, which bounds its size.
@@ -81,16 +79,6 @@ impl Audience {
     /// Returns whether later tokens of the same grant may have other audiences.
     pub(crate) const fn is_open(&self) -> bool {
         self.open
-    }
-
-    /// Returns this audience or, if it is empty, the client's default audiences.
-    #[must_use]
-    pub fn or_default(&self, defaults: &[String]) -> Cow<'_, Self> {
-        if self.values.is_empty() && !defaults.is_empty() {
-            Cow::Owned(Self { values: defaults.to_vec(), open: true })
-        } else {
-            Cow::Borrowed(self)
-        }
     }
 
     /// Returns the audience values.

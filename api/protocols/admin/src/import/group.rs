@@ -3,12 +3,32 @@
 use woad_admin_api::import::ImportedGroup;
 use woad_identity::GroupId;
 use woad_identity::RecordKey as _;
+use woad_identity::text::to_single_line;
 use woad_identity::transaction_step::TransactionStep as _;
 use woad_identity::users::group::{self, MembershipPeriod, NewGroup};
-use woad_identity::users::user::Provenance;
+use woad_identity::users::user::{Attribute, Provenance, UserPatch};
 
 use super::{ComparisonResult, ImportError, ImportedRecord, Importer, describe_differences, reject};
 use crate::users::to_record_parts;
+
+/// Maximum number of characters of a name that a note quotes.
+const MAX_NOTE_NAME_CHARS: usize = 100;
+
+/// Returns the valid attributes, and a note for each other one, so that it does not prevent the import of the group and
+/// its subgroups.
+fn drop_invalid_attributes(attributes: Vec<Attribute>) -> (Vec<Attribute>, Vec<String>) {
+    let mut valid = Vec::new();
+    let mut notes = Vec::new();
+    for attribute in attributes {
+        let name = to_single_line(&attribute.name, MAX_NOTE_NAME_CHARS);
+        valid.push(attribute);
+        if let Err(invalid) = (UserPatch { attributes: Some(valid.clone()), ..UserPatch::default() }).validate() {
+            notes.push(format!("without the attribute {name}: {invalid}"));
+            valid.pop();
+        }
+    }
+    (valid, notes)
+}
 
 impl Importer<'_, '_, '_> {
     pub(super) fn import_group(&mut self, imported: &ImportedGroup) -> Result<ImportedRecord, ImportError> {
@@ -28,18 +48,19 @@ impl Importer<'_, '_, '_> {
             }
             return Ok(ImportedRecord { already_existed: true, id: existing.id().0, ..ImportedRecord::default() });
         }
+        let (attributes, notes) = drop_invalid_attributes(to_record_parts(&imported.attributes));
         let new = NewGroup {
             id: id.unwrap_or_else(|| GroupId::from_random(self.first_id_bytes())),
             name: imported.name.clone(),
             parent,
-            description: woad_identity::text::to_single_line(&imported.description, 1024),
+            description: to_single_line(&imported.description, 1024),
             labels: to_record_parts(&imported.labels),
-            attributes: to_record_parts(&imported.attributes),
+            attributes,
             external_id: imported.external_id.clone(),
             source: None,
         };
         group::create(self.tx, &self.realm.key, &new, self.caller).into_result()?;
-        Ok(ImportedRecord { id: new.id.0, ..ImportedRecord::default() })
+        Ok(ImportedRecord { id: new.id.0, notes, ..ImportedRecord::default() })
     }
 
     pub(super) fn compare_group(&self, imported: &ImportedGroup, id: GroupId) -> ComparisonResult {

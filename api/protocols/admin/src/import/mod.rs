@@ -4,9 +4,11 @@
 //! does not affect the other records in the request.
 
 mod app_role;
+mod claim;
 mod client;
 mod grant;
 mod group;
+mod mfa_group;
 mod pending_requests;
 mod realm;
 mod user;
@@ -199,6 +201,7 @@ impl Importer<'_, '_, '_> {
                 self.import_authority(user, woad_identity::users::user::Authority::Reader)
             }
             ImportRecordKind::Client(imported) => self.import_client(imported),
+            ImportRecordKind::Claim { client, name, definition } => self.import_claim(client, name, definition),
             ImportRecordKind::Owner { user, client } => self.import_owner(user, client),
             ImportRecordKind::AppRole { role, description, includes } => {
                 self.import_app_role(role, description, includes)

@@ -2,15 +2,17 @@
 
 use std::collections::BTreeSet;
 
+use raft_store_core::AbortError;
 use serde_json::{Map, Value};
 use woad_admin_api::import::{ImportRecordKind, ImportedUser};
 use woad_admin_api::user::{Certificate, LinkedAccount, SshKey, UserFields};
 use woad_http::{Problem, UnavailableError};
 use woad_identity::authentication::factor::{Passkey, TotpSecret};
-use woad_identity::authentication::password::{self, PasswordHash};
+use woad_identity::authentication::password::{self, PasswordError, PasswordHash};
 use woad_identity::lifecycle::import::{self, ImportedFactors, LedgerEntry};
 use woad_identity::realms::realm::Realm;
 use woad_identity::transaction_step::TransactionStep as _;
+use woad_identity::users::group;
 use woad_identity::users::user::{self, Authority, IdentityKey, Provenance, UserPatch};
 use woad_identity::{RecordKey, SourceId, UserId};
 
@@ -22,7 +24,7 @@ use crate::users::{self, UserRef, linked_identities};
 #[derive(Default)]
 pub(super) struct PreparedPassword {
     hash: Option<PasswordHash>,
-    /// The reason why the user is imported without a password despite having one.
+    /// The reason why the password is weak, or why the user is imported without it.
     note: Option<String>,
 }
 
@@ -31,6 +33,7 @@ impl PreparedPassword {
         let ImportRecordKind::User(imported) = kind else { return Ok(Self::default()) };
         let without_password =
             |reason: &dyn std::fmt::Display| Ok(Self { hash: None, note: Some(format!("without password: {reason}")) });
+        let mut note = None;
         let hash = match (&imported.password_hash, &imported.fields.password) {
             (Some(hash), _) => match PasswordHash::parse(&hash.0) {
                 Ok(hash) => hash,
@@ -42,6 +45,16 @@ impl PreparedPassword {
                 &plain.0,
             ) {
                 Ok(()) => users::password::hash_password(call, plain).await?,
+                // A hashed password may be just as weak, and is imported too.
+                Err(
+                    reason @ (PasswordError::TooShort(_)
+                    | PasswordError::TooCommon
+                    | PasswordError::BasedOnPersonalData
+                    | PasswordError::PatternMismatch),
+                ) if imported.is_existing_password => {
+                    note = Some(format!("keeps their password, although {reason}"));
+                    users::password::hash_password(call, plain).await?
+                }
                 Err(reason) => return without_password(&reason),
             },
             (None, None) => return Ok(Self::default()),
@@ -52,7 +65,7 @@ impl PreparedPassword {
                 return without_password(&"the user still has the publicly known default password");
             }
         }
-        Ok(Self { hash: Some(hash), note: None })
+        Ok(Self { hash: Some(hash), note })
     }
 }
 
@@ -209,7 +222,14 @@ impl Importer<'_, '_, '_> {
         }
         let mut notes = Vec::from_iter(password.note.clone());
         let user = self.parse_user(imported, password, &mut notes)?;
+        let mfa_group = imported.must_add_factor.then(|| self.ensure_mfa_group()).transpose()?;
         notes.extend(import::create_user(self.tx, &self.realm, &user, self.caller).into_result()?);
+        if let Some(group) = mfa_group {
+            let added =
+                group::add_member(self.tx, &self.realm.key, user.id, group, None, Provenance::Import, self.caller);
+            // The account must not be committed without its membership.
+            added?.into_inner().map_err(|_| AbortError::corrupt("membership in the group that requires MFA"))?;
+        }
         if let Some((source, external_id)) = &imported.manager {
             let source = SourceId::parse(source).ok();
             let to = source.as_ref().map(|source| (source, external_id.as_str()));

@@ -272,6 +272,8 @@ fn different_value(setting: &ClientSetting, current: &str) -> &'static str {
         "token_endpoint_auth_method" => "none",
         "code_challenge_method" => "S256",
         "lines-default_audiences" => "https://api.example",
+        "lines-scope_audiences" => "openid=https://api.example",
+        "default_scope" => "profile",
         "id_token_signed_response_alg" => "ES256",
         _ if id.ends_with("_uri") => "https://sky.example/about",
         _ if id.ends_with("_seconds") || id.ends_with("_age") => "5m",

@@ -14,7 +14,6 @@ use woad_identity::tokens::discovery::{
     AUTHORIZATION_PATH, DEVICE_AUTHORIZATION_PATH, DISCOVERY_PATH, END_SESSION_PATH, JWKS_PATH, TOKEN_PATH,
     USERINFO_PATH, endpoint_url,
 };
-use woad_identity::tokens::token::JwtProfile;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
@@ -78,7 +77,7 @@ pub(super) fn build_snippets(
         passphrase: &BASE64_URL_SAFE_NO_PAD.encode(random),
         redirect_uris: &client.redirect_uris,
         scope: &client.scope,
-        has_role_claim: token_profile(request, client)? != JwtProfile::Kc,
+        has_role_claim: !token_profile(request, client)?.has_keycloak_roles(),
     };
     let (lang, method) = (request.lang(), client.auth_method()?);
     let origin = client.forward_auth_origins.first();

@@ -117,7 +117,7 @@ fn find_client(
 
 /// Returns the profile of a client's tokens.
 fn token_profile(request: &AuthenticatedRequest, client: &Client) -> Result<JwtProfile, AbortError> {
-    Ok(JwtProfile::choose(&client.scopes()?, request.page.call.realm.row.default_profile()?))
+    JwtProfile::for_client(client, &client.scopes()?, &request.page.call.realm.row)
 }
 
 /// The facts that a confirmation page shows before an action on a client.

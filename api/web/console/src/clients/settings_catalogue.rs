@@ -224,6 +224,9 @@ fn token_settings() -> Vec<ClientSetting> {
         Field("device_code_validity_seconds"), Duration, "clients-device-life", "clients-lifetime-hint",
             |client| client.allows_grant(GrantType::DeviceCode);
         Field("default_audiences"), Lines, "clients-audiences", "clients-audiences-hint", always;
+        Field("scope_audiences"), Lines, "clients-scope-audiences", "clients-scope-audiences-hint", always;
+        Field("default_scope"), Line("text"), "clients-default-scope", "clients-default-scope-hint", always;
+        Field("keycloak_claims"), Checkbox, "clients-keycloak-claims", "clients-keycloak-claims-hint", always;
         Field("reuse_refresh_token"), Checkbox, "clients-reuse", "clients-reuse-hint",
             |client| uses_refresh_tokens(client) && is_confidential(client);
         Field("clear_access_tokens_on_refresh"), Checkbox, "clients-clear", "clients-clear-hint", uses_refresh_tokens;

@@ -209,12 +209,10 @@ const SECTIONS: &[SettingsSection] = &[
     SettingsSection {
         name: "mail-language",
         title: "settings-language",
-        content: SectionContent::Settings(&[setting(
-            "mail_language",
-            "settings-email-language",
-            "settings-email-language-hint",
-            SettingKind::Language,
-        )]),
+        content: SectionContent::Settings(&[
+            setting("mail_language", "settings-email-language", "settings-email-language-hint", SettingKind::Language),
+            setting("hold_emails", "settings-hold-emails", "settings-hold-emails-hint", SettingKind::Checkbox),
+        ]),
     },
     SettingsSection {
         name: "leaving",

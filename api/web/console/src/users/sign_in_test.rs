@@ -211,6 +211,6 @@ async fn saml_identifier_that_another_user_has_in_another_spelling_is_explained(
         let subject = format!("urn:oid:1.3.6.1.4.1.5923.1.1.1.6:{value}");
         let fields = [("kind", "2"), ("issuer", "https://idp.lab.example"), ("subject", &subject)];
         let result = ada.submit_form_to(&url, &prompt, &url, &fields).await;
-        assert_eq!(result.contains_text("in another spelling"), is_taken, "{}", result.text);
+        assert_eq!(result.status == 400 && result.contains_text("in another spelling"), is_taken, "{}", result.text);
     }
 }

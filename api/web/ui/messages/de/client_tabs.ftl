@@ -19,6 +19,12 @@ clients-origins = Origins für Forward-Authentifizierung
 clients-origins-hint = Sites, die ein Reverse-Proxy per Forward-Authentifizierung schützt, etwa https://app.example.org. Eine pro Zeile.
 clients-audiences = Standard-Audiences
 clients-audiences-hint = Für Access-Tokens, die ohne Audience angefordert werden. Eine pro Zeile.
+clients-scope-audiences = Audiences nach Scope
+clients-scope-audiences-hint = Weitere Standard-Audiences für Tokens mit einem Scope, als scope=audience. Eine pro Zeile.
+clients-default-scope = Standard-Scopes
+clients-default-scope-hint = Sie werden jeder Anfrage hinzugefügt, sofern die Anwendung sie hat. Durch Leerzeichen getrennt. Ohne Angabe erhält eine Anfrage ohne Scopes alle.
+clients-keycloak-claims = Tokens mit den Standard-Claims von Keycloak ausstellen
+clients-keycloak-claims-hint = Access-Tokens enthalten dann Name, E-Mail-Adresse und organisationsweite Rollen des Benutzers.
 clients-workload = Workload-Identität
 clients-workload-text = Ein CI-Job oder Kubernetes-Pod kann sich mit dem Token seiner Plattform statt mit einem Secret ausweisen.
 clients-workload-issuer = Workload-Aussteller

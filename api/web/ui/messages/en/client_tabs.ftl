@@ -19,6 +19,12 @@ clients-origins = Origins for forward authentication
 clients-origins-hint = Sites that a reverse proxy protects with forward authentication, such as https://app.example.org. One per line.
 clients-audiences = Default audiences
 clients-audiences-hint = For access tokens that are requested without an audience. One per line.
+clients-scope-audiences = Audiences by scope
+clients-scope-audiences-hint = Further default audiences for tokens that have a scope, as scope=audience. One per line.
+clients-default-scope = Default scopes
+clients-default-scope-hint = Added to every request, if the application has them. Separate them with spaces. If empty, a request without scopes gets all.
+clients-keycloak-claims = Issue tokens with Keycloak’s standard claims
+clients-keycloak-claims-hint = Access tokens then include the user’s name, email address and organisation-wide roles.
 clients-workload = Workload identity
 clients-workload-text = A CI job or a Kubernetes pod can authenticate with its platform’s token instead of a secret.
 clients-workload-issuer = Workload issuer

@@ -19,6 +19,12 @@ clients-origins = Origines pour l’authentification déléguée
 clients-origins-hint = Sites qu’un proxy inverse protège par authentification déléguée, par exemple https://app.example.org. Un par ligne.
 clients-audiences = Audiences par défaut
 clients-audiences-hint = Pour les jetons d’accès demandés sans audience. Une par ligne.
+clients-scope-audiences = Audiences par scope
+clients-scope-audiences-hint = Autres audiences par défaut pour les jetons ayant un scope, sous la forme scope=audience. Une par ligne.
+clients-default-scope = Scopes par défaut
+clients-default-scope-hint = Ajoutés à chaque demande, si l’application les possède. Séparés par des espaces. Si le champ est vide, une demande sans scope les obtient tous.
+clients-keycloak-claims = Émettre des jetons avec les revendications standard de Keycloak
+clients-keycloak-claims-hint = Les jetons d’accès contiennent alors le nom, l’adresse e-mail et les rôles de l’utilisateur dans l’organisation.
 clients-workload = Identité de charge de travail
 clients-workload-text = Une tâche de CI ou un pod Kubernetes peut s’authentifier avec le jeton de sa plateforme au lieu d’un secret.
 clients-workload-issuer = Émetteur de la charge de travail

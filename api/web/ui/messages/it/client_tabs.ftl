@@ -19,6 +19,12 @@ clients-origins = Origini per la forward authentication
 clients-origins-hint = Siti protetti da un reverse proxy con forward authentication, ad esempio https://app.example.org. Uno per riga.
 clients-audiences = Audience predefinite
 clients-audiences-hint = Per gli access token richiesti senza audience. Una per riga.
+clients-scope-audiences = Audience per scope
+clients-scope-audiences-hint = Altre audience predefinite per i token con uno scope, nella forma scope=audience. Una per riga.
+clients-default-scope = Scope predefiniti
+clients-default-scope-hint = Aggiunti a ogni richiesta, se l’applicazione li possiede. Separati da spazi. Se il campo è vuoto, una richiesta senza scope li ottiene tutti.
+clients-keycloak-claims = Emetti token con i claim standard di Keycloak
+clients-keycloak-claims-hint = Gli access token includono allora nome, indirizzo email e ruoli dell’utente nell’organizzazione.
 clients-workload = Identità del workload
 clients-workload-text = Un job di CI o un pod Kubernetes può autenticarsi con il token della sua piattaforma invece che con un segreto.
 clients-workload-issuer = Emittente del workload

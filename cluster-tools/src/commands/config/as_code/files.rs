@@ -4,13 +4,14 @@ use std::collections::BTreeMap;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-use serde_json::Value;
+use serde_json::{Value, json};
 use woad_admin_api::Secret;
 use woad_admin_api::configuration::{ConfigSection, DesiredItem, ItemFields, LIST, SectionFormat};
 use yaml_serde::Value as Yaml;
 use zeroize::Zeroizing;
 
 use super::view::format_item_name;
+use super::yaml_quoting;
 use crate::commands::config::yaml_limits;
 use crate::error::CliError;
 use crate::input;
@@ -33,7 +34,7 @@ pub(super) struct ConfigFiles {
 /// Formats an export as YAML, with its sections in the order in which they are applied.
 pub(super) fn to_yaml(document: &Value) -> Result<String, CliError> {
     let names = std::iter::once(EXPORTED_AT).chain(ConfigSection::ALL.iter().map(|(_, name, _)| *name));
-    let parts = names.map(|name| yaml_serde::to_string(&BTreeMap::from([(name, document.get(name))])));
+    let parts = names.map(|name| yaml_quoting::to_string(&json!({ name: document.get(name) })));
     Ok(EXPORT_HEADER.to_owned()
         + &parts.collect::<Result<Vec<_>, _>>().map_err(|_| CliError::InvalidResponse)?.join("\n"))
 }

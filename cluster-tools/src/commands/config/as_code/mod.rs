@@ -5,6 +5,7 @@ mod client;
 mod drift;
 mod files;
 mod view;
+mod yaml_quoting;
 
 use std::path::PathBuf;
 

@@ -74,11 +74,16 @@ impl LdifEntry {
     }
 }
 
+/// Returns whether a line is one of those that `ldapsearch` prints while it authenticates.
+fn is_sasl_message(line: &str) -> bool {
+    line.starts_with("SASL/") || line.starts_with("SASL ")
+}
+
 /// Returns whether a text starts like LDIF.
 pub(crate) fn is_ldif(text: &str) -> bool {
     let first = text
         .lines()
-        .find(|line| !line.trim().is_empty() && !line.starts_with(['#', ' ']))
+        .find(|line| !line.trim().is_empty() && !line.starts_with(['#', ' ']) && !is_sasl_message(line))
         .unwrap_or_default()
         .to_lowercase();
     // Entra ID's CSV template begins with `version:v1.0`.
@@ -87,23 +92,24 @@ pub(crate) fn is_ldif(text: &str) -> bool {
 }
 
 fn parse_blocks(text: &str) -> Vec<LdifEntry> {
-    // A line that starts with a space continues the previous line.
-    let mut lines: Vec<(usize, String)> = Vec::new();
-    for (number, line) in (1..).zip(text.lines()) {
-        match (line.strip_prefix(' '), lines.last_mut().filter(|(_, last)| !last.is_empty())) {
-            (Some(extra), Some((_, last))) => last.push_str(extra),
-            _ => lines.push((number, line.trim_start().to_owned())),
+    let mut blocks = Vec::new();
+    let mut entry = LdifEntry::default();
+    let mut lines = (1..).zip(text.lines()).peekable();
+    while let Some((number, first)) = lines.next() {
+        let mut line = first.trim_start().to_owned();
+        // A line that starts with a space continues the previous line.
+        while let Some((_, next)) = lines.next_if(|(_, next)| !line.is_empty() && next.starts_with(' ')) {
+            line.push_str(next.get(1..).unwrap_or_default());
+        }
+        if line.is_empty() {
+            blocks.extend((entry.line != 0).then(|| std::mem::take(&mut entry)));
+        } else if !(line.starts_with('#') || (entry.line == 0 && is_sasl_message(&line))) {
+            entry.add_line(&line);
+            entry.line = if entry.line == 0 { number } else { entry.line };
         }
     }
-    let parse_entry = |lines: &[(usize, String)]| {
-        let mut entry = LdifEntry::default();
-        for (number, line) in lines.iter().filter(|(_, line)| !line.starts_with('#')) {
-            entry.add_line(line);
-            entry.line = if entry.line == 0 { *number } else { entry.line };
-        }
-        entry
-    };
-    lines.split(|(_, line)| line.is_empty()).map(parse_entry).filter(|entry| entry.line != 0).collect()
+    blocks.extend((entry.line != 0).then_some(entry));
+    blocks
 }
 
 /// Parses the entries and the referrals of a file.
@@ -122,7 +128,8 @@ pub(super) fn parse(text: &str) -> Result<Vec<LdifEntry>, LdifError> {
         }
     }
     let result = blocks.last().filter(|block| !block.has("dn") && block.has("result"));
-    if result.is_none() && text.trim_start().starts_with(EXTENDED_HEADER) {
+    let first_line = text.lines().map(str::trim_start).find(|line| !line.is_empty() && !is_sasl_message(line));
+    if result.is_none() && first_line.is_some_and(|line| line.starts_with(EXTENDED_HEADER)) {
         return Err(LdifError::MissingResult);
     }
     // The last page has an empty cookie. With -L, `ldapsearch` writes the cookies as comments.
@@ -147,6 +154,8 @@ mod tests {
             (page(success), Ok(1)),
             (page("search: 2\nresult: 4 Size limit exceeded\n"), Err(LdifError::FailedSearch(4))),
             (page(""), Err(LdifError::MissingResult)),
+            (format!("SASL/EXTERNAL authentication started\nSASL SSF: 0\n{}", page(success)), Ok(1)),
+            (format!("SASL/GSSAPI authentication started\n{}", page("")), Err(LdifError::MissingResult)),
             (first_page.clone(), Err(LdifError::MissingPage)),
             (first_page + &page(&format!("{success}pagedresults: cookie=\n")), Ok(2)),
             ("dn: uid=kai\n\nSize limit exceeded (4)\n".to_owned(), Err(LdifError::StrayLine(3))),

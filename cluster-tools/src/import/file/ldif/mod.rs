@@ -116,6 +116,7 @@ fn add_user(plan: &mut ImportPlan, row_ref: RowRef<'_>, entry: &LdifEntry) {
     let extra = ImportedUser {
         password_hash: non_empty_secret(password).filter(|_| is_hash),
         temporary,
+        is_existing_password: true,
         same_as,
         ..ImportedUser::default()
     };
@@ -148,9 +149,11 @@ fn add_group(
         description: entry.first_value(&["description"]).to_owned(),
         ..ImportedGroup::default()
     };
-    let is_repeated = plan.contains(&key);
+    if plan.contains(&key) {
+        return plan.reject((position, entry.first_value(&["dn"])), format!("an earlier group is also named {name}"));
+    }
     plan.add_record((position, name), key.clone(), ImportRecordKind::Group(group));
-    let mut pending = Vec::from_iter((!is_repeated).then_some(entry));
+    let mut pending = vec![entry];
     let mut visited = BTreeSet::from([entry.line]);
     while let Some(current) = pending.pop() {
         for user in users_by_gid.get(current.first_value(&["gidnumber"]).trim()).into_iter().flatten() {
@@ -234,7 +237,10 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, text: &str) -> Result<(), LdifE
 
 #[cfg(test)]
 mod tests {
+    use proptest::prelude::*;
+
     use super::*;
+    use crate::import::ImportReport;
 
     #[test]
     fn locks_and_end_times_are_read_or_rejected() {
@@ -252,5 +258,19 @@ mod tests {
             assert_eq!(parse_status(&entry::parse(&format!("dn: uid=kai\n{lines}")).unwrap()[0]), expected, "{lines}");
         }
         assert!(entry::parse("dn: uid=kai\nuserPassword s3cret: x").unwrap()[0].error.is_some());
+    }
+
+    proptest! {
+        #[test]
+        fn unknown_attribute_is_reported_without_its_value(
+            entry in prop::sample::select(&["uid: kai\nsn: Wood", "objectClass: posixGroup\ncn: lab"][..]),
+            name in "new[A-Za-z-]{1,12}",
+        ) {
+            let mut plan = ImportPlan::default();
+            add_to_plan(&mut plan, &format!("dn: cn=x\n{entry}\n{name}: s3cret\n")).unwrap();
+            let dry_run = false;
+            let report = ImportReport::render(&plan.report.sort_and_serialize(dry_run));
+            prop_assert!(report.contains(&format!("attribute {},", name.to_lowercase())) && !report.contains("s3cret"), "{}", report);
+        }
     }
 }

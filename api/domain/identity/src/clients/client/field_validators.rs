@@ -5,7 +5,8 @@ use super::uris;
 use crate::ids::ClientId;
 use crate::realms::realm::{HostName, Realm};
 use crate::text;
-use crate::tokens::audience::Audience;
+use crate::tokens::audience::{Audience, MAX_AUDIENCES};
+use crate::tokens::scope::{Scope, ScopeList};
 
 /// Maximum number of entries in a list field.
 pub(super) const MAX_LIST: usize = 100;
@@ -68,6 +69,22 @@ pub(super) fn audiences(values: &[String], _: &Realm) -> ValidationResult {
         parsed.is_ok_and(|audience| audience.values() == values),
         "must be at most 32 different values, each of at most 1024 bytes and without spaces",
     )
+}
+
+pub(super) fn scope_audiences(entries: &[String], realm: &Realm) -> ValidationResult {
+    let is_valid = |entry: &String| {
+        entry.split_once('=').is_some_and(|(scope, audience)| {
+            Scope::parse(scope).is_ok() && audiences(&[audience.to_owned()], realm).is_ok()
+        })
+    };
+    require(
+        entries.len() <= MAX_AUDIENCES && entries.iter().all(is_valid),
+        "must be at most 32 entries of the form SCOPE=AUDIENCE, without spaces",
+    )
+}
+
+pub(super) fn scopes(text: &str, _: &Realm) -> ValidationResult {
+    require(ScopeList::parse(text).is_ok(), "must be scopes, separated by spaces")
 }
 
 pub(super) fn client_ids(ids: &[String], _: &Realm) -> ValidationResult {

@@ -102,11 +102,12 @@ fn adapt_fields(
     }
     let has_redirects =
         fields.get("redirect_uris").and_then(Value::as_array).is_some_and(|entries| !entries.is_empty());
-    let can_be_used = |name: &str| match GrantType::from_name(name) {
-        Some(GrantType::AuthorizationCode | GrantType::Implicit) => has_redirects,
-        grant => grant.is_some(),
+    let is_known = |name: &str| GrantType::from_name(name).is_some();
+    retain_supported(&mut fields, "grant_types", "it is unknown", is_known, &mut notes);
+    let can_be_used = |name: &str| {
+        has_redirects || !matches!(GrantType::from_name(name), Some(GrantType::AuthorizationCode | GrantType::Implicit))
     };
-    retain_supported(&mut fields, "grant_types", "it is unknown, or needs a redirect URI", can_be_used, &mut notes);
+    retain_supported(&mut fields, "grant_types", "it needs a redirect URI", can_be_used, &mut notes);
     if fields.get("grant_types").and_then(Value::as_array).is_none_or(Vec::is_empty) {
         // A client needs at least one grant type. This one grants nothing by itself, which suits clients that only
         // introspect.
@@ -127,6 +128,8 @@ fn adapt_fields(
         let Ok(patch) = serde_json::from_value::<ClientPatch>(fields.clone().into()) else {
             return Ok(Err(InvalidClientError { field: "client", reason: "a field is unknown or has the wrong type" }));
         };
+        // The client's roles, and the clients that are its audiences, are imported after it.
+        let patch = ClientPatch { allows_forward_references: true, ..patch };
         let mut row = Client {
             token_endpoint_auth_method: AuthMethod::ClientSecretBasic.stored(),
             dynamically_registered: imported.dynamically_registered,

@@ -110,6 +110,12 @@ pub struct ClientObject {
     pub workload_claims: Vec<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub default_audiences: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub scope_audiences: Vec<String>,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub default_scope: String,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub keycloak_claims: bool,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub require_signed_request_object: bool,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -264,6 +270,9 @@ pub fn to_object(id: &ClientId, row: &Client) -> Result<ClientObject, AbortError
         workload_issuer: row.workload_issuer.clone(),
         workload_claims: row.workload_claims.clone(),
         default_audiences: row.default_audiences.clone(),
+        scope_audiences: row.scope_audiences.clone(),
+        default_scope: row.default_scope.clone(),
+        keycloak_claims: row.keycloak_claims,
         require_signed_request_object: row.require_signed_request_object,
         require_pushed_authorization_requests: row.require_pushed_authorization_requests,
         requests_per_minute: non_zero(row.requests_per_minute),

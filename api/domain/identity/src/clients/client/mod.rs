@@ -31,6 +31,7 @@ mod patch;
 mod public_key;
 mod record;
 pub mod registration;
+mod request_defaults;
 mod request_object;
 mod reset_credentials;
 mod revoke_tokens;

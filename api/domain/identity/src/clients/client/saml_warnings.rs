@@ -95,7 +95,7 @@ fn is_available(claim: &str, profile: JwtProfile) -> bool {
         _ if claim.starts_with("attr.") || ADDRESS_CLAIMS.contains(&claim) => true,
         "roles" => profile == JwtProfile::Kc,
         "voperson_id" => profile == JwtProfile::Aarc,
-        _ if AARC_CLAIMS.contains(&claim) => profile != JwtProfile::Kc,
+        _ if AARC_CLAIMS.contains(&claim) => !matches!(profile, JwtProfile::Kc | JwtProfile::KcStandard),
         _ => USER_CLAIMS.contains(&claim) || UNLISTED_CLAIMS.contains(&claim),
     }
 }
@@ -136,7 +136,7 @@ pub fn list_claim_warnings(
     let Some(saml) = &client.row.saml else { return Ok(Vec::new()) };
     let scopes = client.row.scopes()?;
     let custom_claims = custom_claim::load_applicable(read, realm, client, &scopes)?;
-    let profile = JwtProfile::choose(&scopes, realm.row.default_profile()?);
+    let profile = JwtProfile::for_client(&client.row, &scopes, &realm.row)?;
     let mut warnings = Vec::new();
     for claim in saml.attributes.iter().filter_map(|line| Some(line.rsplit_once('=')?.1.trim())) {
         let parent = claim.split_once('.').map_or(claim, |(parent, _)| parent);

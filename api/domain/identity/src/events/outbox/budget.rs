@@ -13,6 +13,7 @@ use super::queue::{self, IN_DOUBT_RANK, MessagesByQueue, Queue, QueueKey};
 use super::record::{MessageKind, MessagesByDueTime, Priority, is_available};
 use super::shared_limit;
 use crate::ids::RealmId;
+use crate::realms::realm;
 use crate::tables;
 
 /// The length at which a queue rejects urgent messages. An SMTP server that is down must not cause the disks to fill
@@ -71,7 +72,13 @@ impl Table for QueueLimits {
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
 }
 
-/// Whether a queue rejects messages of this priority now.
+fn are_emails_held(read: &impl Read, queue: &Queue) -> Result<bool, AbortError> {
+    let (MessageKind::Mail, Ok(id)) = (queue.kind, RealmId::parse(&queue.realm)) else { return Ok(false) };
+    Ok(realm::get(read, &id)?.is_some_and(|realm| realm.row.hold_emails))
+}
+
+/// Whether a queue rejects messages of this priority now. While a realm's emails are on hold, its queue accepts only
+/// urgent ones, and the jobs wait as they do for a full queue.
 ///
 /// # Errors
 /// When storage fails.
@@ -81,6 +88,9 @@ pub fn is_rejecting(read: &impl Read, queue: &Queue, priority: Priority) -> Resu
     }
     if read.level() < QueueLimits::SINCE {
         return shared_limit::is_reached(read);
+    }
+    if priority > Priority::Urgent && are_emails_held(read, queue)? {
+        return Ok(true);
     }
     let Some(limit) = read.get::<QueueLimits>(&queue.to_key())? else { return Ok(false) };
     Ok(priority >= Priority::from_stored(limit.row.rejected_priority)?)

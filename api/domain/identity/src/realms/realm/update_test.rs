@@ -122,6 +122,7 @@ fn every_setting_round_trips_through_the_record() {
         security_contact: Some("s@lab.example".into()),
         administrative_contact: Some("a@lab.example".into()),
         saml_idp_categories: Some("sirtfi".into()),
+        hold_emails: Some(true),
     };
     let row = patch_realm(&fixture, &settings_patch(full_patch.clone())).unwrap().row;
     let settings = row.settings().unwrap();

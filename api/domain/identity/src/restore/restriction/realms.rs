@@ -10,7 +10,8 @@ use crate::restore::diff::RowChange;
 use crate::users::identity_source::{IdentitySource, IdentitySources, SamlIdps};
 
 /// Settings on which no access depends. A change of any other setting is reported.
-const NOT_COMPARED: [&str; 13] = [
+const NOT_COMPARED: [&str; 14] = [
+    "hold_emails",
     "accent_colour",
     "support_url",
     "support_mail",

@@ -23,6 +23,7 @@ pub(crate) struct UserVariables<'a> {
     pub(crate) attributes: Vec<(&'a str, &'a str)>,
     pub(crate) groups: Vec<(GroupId, &'a str)>,
     pub(crate) roles: Vec<&'a str>,
+    pub(crate) realm_roles: Vec<&'a str>,
     pub(crate) amr: Vec<&'a str>,
     pub(crate) acr: &'a str,
 }
@@ -55,6 +56,7 @@ impl ExpressionContext {
         add(Variable::Groups, &|| user.groups.iter().map(|(_, name)| *name).collect());
         add(Variable::GroupIds, &|| user.groups.iter().map(|(id, _)| id.to_string()).collect());
         add(Variable::Roles, &|| user.roles.iter().copied().collect());
+        add(Variable::RealmRoles, &|| user.realm_roles.iter().copied().collect());
         add(Variable::Amr, &|| user.amr.iter().copied().collect());
         add(Variable::Acr, &|| user.acr.into());
         Value::from_object(Self(values))

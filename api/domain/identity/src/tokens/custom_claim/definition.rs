@@ -7,7 +7,7 @@ use super::error::{CustomClaimError, EvaluationFailure};
 use super::expression::{self, CompiledExpression};
 use super::kinds::{ClaimDestination, ClaimType};
 use super::literals::{find_tests, map_groups};
-use super::names;
+use super::names::{self, RolesClaimPolicy};
 use super::record::{ClaimOwner, CustomClaim};
 use super::value::SizeBudget;
 use crate::ids::{GroupId, RealmId};
@@ -55,10 +55,10 @@ impl ClaimDefinition {
     }
 
     /// Applies the checks that need no stored state. The result still has groups by name.
-    pub(super) fn parse(&self, name: &str) -> Result<CustomClaim, CustomClaimError> {
+    pub(super) fn parse(&self, name: &str, policy: RolesClaimPolicy) -> Result<CustomClaim, CustomClaimError> {
         let value_type = self.parse_type()?;
         let destinations = self.parse_destinations()?;
-        names::validate(name, destinations)?;
+        names::validate(name, destinations, policy)?;
         let text = self.expression.trim();
         expression::validate(text).map_err(CustomClaimError::InvalidExpression)?;
         // Other failures may depend on a user's data, so they only cause a warning.
@@ -71,6 +71,14 @@ impl ClaimDefinition {
             ) => Err(CustomClaimError::InvalidExpression(failure.to_string())),
             _ => Ok(CustomClaim { expression: text.to_owned(), value_type: value_type as u32, destinations }),
         }
+    }
+
+    /// Checks a definition for a client with Keycloak's claims, which need not exist yet.
+    ///
+    /// # Errors
+    /// When the name or the definition is invalid.
+    pub fn validate_for_import(&self, name: &str) -> Result<(), CustomClaimError> {
+        self.parse(name, RolesClaimPolicy::OwnAudience).map(drop)
     }
 
     /// Returns a warning if a valid definition fails for an example user. Such users would get no tokens.
@@ -103,6 +111,7 @@ fn typical_user() -> UserVariables<'static> {
         attributes: Vec::new(),
         groups: vec![(GroupId([1; 16]), "1"), (GroupId([2; 16]), "2")],
         roles: vec!["1", "2"],
+        realm_roles: vec!["1", "2"],
         amr: vec!["pwd"],
         acr: "1",
     }
@@ -136,6 +145,12 @@ pub(super) fn bind(
 
 /// Lists the roles that an expression tests for. A scope's expression refers to no particular client's roles.
 pub(super) fn list_roles(owner: &ClaimOwner, text: &str) -> Vec<RoleName> {
-    let ClaimOwner::Client(client) = owner else { return Vec::new() };
-    find_tests(text, "roles").iter().map(|test| RoleName::from_stored(client.as_str(), &test.value())).collect()
+    let find_roles = |variable, application: &str| -> Vec<RoleName> {
+        find_tests(text, variable).iter().map(|test| RoleName::from_stored(application, &test.value())).collect()
+    };
+    let mut roles = find_roles("realm_roles", "");
+    if let ClaimOwner::Client(client) = owner {
+        roles.extend(find_roles("roles", client.as_str()));
+    }
+    roles
 }

@@ -22,7 +22,7 @@ pub enum CustomClaimError {
     InvalidExpression(String),
     #[error("expression: there is no group {0:?}")]
     GroupNotFound(String),
-    #[error("expression: the client has no role {0:?}")]
+    #[error("expression: there is no role {0:?}")]
     RoleNotFound(String),
     #[error("no such client")]
     ClientNotFound,

@@ -17,6 +17,9 @@ use crate::tokens::scope_policy::regex_cache;
 const MAX_TOKENS: usize = 300;
 const MAX_NESTING: usize = 10;
 
+/// Maximum number of paths for the filter `without_ancestors`, which uses no fuel.
+const MAX_PATHS: usize = 10_000;
+
 const MAX_CACHED_EXPRESSIONS: usize = 4096;
 
 /// The engine has no clock, files or network. It starts with the built-in filters, because the variants that charge
@@ -32,6 +35,7 @@ static ENVIRONMENT: LazyLock<Environment<'static>> = LazyLock::new(|| {
     environment.add_filter("basename", |path: &str| Value::from(path.rsplit('/').next().unwrap_or_default()));
     environment.add_filter("prefix", |text: &str, prefix: &str| format!("{prefix}{text}"));
     environment.add_filter("suffix", |text: &str, suffix: &str| format!("{text}{suffix}"));
+    environment.add_filter("without_ancestors", remove_ancestors);
     environment.add_test("matches", |text: &str, pattern: &str| {
         regex_cache::get_or_compile(pattern)
             .map(|regex| regex.is_match(text))
@@ -39,6 +43,20 @@ static ENVIRONMENT: LazyLock<Environment<'static>> = LazyLock::new(|| {
     });
     environment
 });
+
+/// Removes each path that has another path of the list below it.
+fn remove_ancestors(paths: &Value) -> Result<Value, Error> {
+    let paths: Vec<Value> = paths.try_iter()?.take(MAX_PATHS + 1).collect();
+    if paths.len() > MAX_PATHS {
+        return Err(ErrorKind::OutOfFuel.into());
+    }
+    let ancestors: BTreeSet<&str> = paths
+        .iter()
+        .filter_map(Value::as_str)
+        .flat_map(|path| path.rmatch_indices('/').filter_map(|(end, _)| path.get(..end)))
+        .collect();
+    Ok(paths.iter().filter(|path| path.as_str().is_none_or(|path| !ancestors.contains(path))).cloned().collect())
+}
 
 /// Compiled expressions by their stored text, so an entry is never stale.
 static CACHE: LazyLock<Cache<String, Arc<CompiledExpression>>> = LazyLock::new(|| Cache::new(MAX_CACHED_EXPRESSIONS));
@@ -52,6 +70,7 @@ pub(crate) enum Variable {
     /// Takes the place of `groups` in a test for a group, whose literal is stored as an ID.
     GroupIds,
     Roles,
+    RealmRoles,
     Amr,
     Acr,
     Client,
@@ -68,6 +87,7 @@ impl Variable {
             "groups" => Self::Groups,
             Self::GROUP_IDS => Self::GroupIds,
             "roles" => Self::Roles,
+            "realm_roles" => Self::RealmRoles,
             "amr" => Self::Amr,
             "acr" => Self::Acr,
             "client" => Self::Client,
@@ -203,8 +223,8 @@ fn validate_variable(path: &str) -> Result<(), String> {
     let fields: &[&str] = match (Variable::from_name(name), field) {
         (None | Some(Variable::GroupIds), _) => {
             return Err(format!(
-                "there is no variable {name}: use user, attributes, groups, roles, client, scopes, amr or acr, or put \
-                 constant text in quotes"
+                "there is no variable {name}: use user, attributes, groups, roles, realm_roles, client, scopes, amr or \
+                 acr, or put constant text in quotes"
             ));
         }
         (_, None) => return Ok(()),

@@ -4,6 +4,7 @@ use proptest::prelude::*;
 use serde_json::{Value, json};
 
 use super::literals::map_groups;
+use super::names::RolesClaimPolicy;
 use super::{
     ClaimDefinition, ClaimType, CompiledExpression, EvaluationFailure, ExpressionContext, SizeBudget, UserVariables,
 };
@@ -24,7 +25,7 @@ fn definition(expression: &str, value_type: &str) -> ClaimDefinition {
 }
 
 fn evaluate(text: &str, value_type: &str, user: &UserVariables<'_>) -> Result<Value, EvaluationFailure> {
-    definition(text, value_type).parse("x").unwrap();
+    definition(text, value_type).parse("x", RolesClaimPolicy::Protected).unwrap();
     let compiled = CompiledExpression::from_stored(text)?;
     let context = ExpressionContext::build("wiki", &["openid"], user, |variable| compiled.uses(variable));
     let value = SizeBudget::new().convert(&compiled.evaluate(&context)?, ClaimType::parse(value_type).unwrap())?;
@@ -106,7 +107,7 @@ fn invalid_expressions_are_rejected_with_their_cause() {
         (&"1+".repeat(500), "at most 300"),
         (&"x".repeat(3000), "2048 bytes"),
     ] {
-        let message = definition(text, "string").parse("x").unwrap_err().to_string();
+        let message = definition(text, "string").parse("x", RolesClaimPolicy::Protected).unwrap_err().to_string();
         assert!(message.contains(cause), "{text}: {message}");
     }
 }
@@ -117,7 +118,11 @@ fn longest_chains_do_not_overflow_the_stack() {
         assert_eq!(evaluate(&text, "string", &mira()), Ok(json!("")));
     }
     for operator in ["-", "not "] {
-        assert!(definition(&format!("{}1", operator.repeat(298)), "object").parse("x").is_err());
+        assert!(
+            definition(&format!("{}1", operator.repeat(298)), "object")
+                .parse("x", RolesClaimPolicy::Protected)
+                .is_err()
+        );
     }
 }
 
@@ -126,12 +131,16 @@ fn reserved_names_are_rejected_in_any_letter_case() {
     let in_access_token = ClaimDefinition { destinations: vec!["Access-Token".to_owned()], ..definition("'x'", "") };
     for name in ["sub", "Sub", "scope", "cnf", "wlcg.groups", "roles_of", "realm_access", "at_hash", "ſub", "a b", ""]
     {
-        assert!(definition("'x'", "").parse(name).is_err(), "{name}");
+        assert!(definition("'x'", "").parse(name, RolesClaimPolicy::Protected).is_err(), "{name}");
     }
     for name in ["groups", "Roles", "entitlements", "voperson_id"] {
-        assert!(definition("'x'", "").parse(name).is_ok() && in_access_token.parse(name).is_err(), "{name}");
+        assert!(
+            definition("'x'", "").parse(name, RolesClaimPolicy::Protected).is_ok()
+                && in_access_token.parse(name, RolesClaimPolicy::Protected).is_err(),
+            "{name}"
+        );
     }
-    assert!(in_access_token.parse("https://example.org/claims.v1").is_ok());
+    assert!(in_access_token.parse("https://example.org/claims.v1", RolesClaimPolicy::Protected).is_ok());
 }
 
 #[test]
@@ -146,7 +155,7 @@ fn only_whole_operands_are_bound_to_groups() {
 proptest! {
     #[test]
     fn accepted_expressions_compile(text in r#"(groups|user|'a'| in | not | if |first|[-+*/%~|.,:()\[\]{}'"\\é01 ]){0,12}"#) {
-        if let Ok(claim) = definition(&text, "list").parse("x") {
+        if let Ok(claim) = definition(&text, "list").parse("x", RolesClaimPolicy::Protected) {
             prop_assert!(CompiledExpression::from_stored(&claim.expression).is_ok());
         }
     }

@@ -9,6 +9,7 @@ use super::definition::{self, ClaimDefinition};
 use super::error::CustomClaimError;
 use super::limits::{MAX_CLAIMS_PER_OWNER, MAX_CLIENTS_WITH_CLAIMS};
 use super::literals::find_tests;
+use super::names::RolesClaimPolicy;
 use super::record::{self, CLIENT_KIND, ClaimOwner, ClaimSet, ClaimSets, ClaimSetsOfKind, SCOPE_KIND};
 use crate::access::{self, Caller, Permission};
 use crate::clients::client::{self, Clients};
@@ -105,7 +106,13 @@ pub fn set(
     if old.as_ref() == Some(definition) {
         return Ok(TxDecision::NoWrite(Ok(definition.clone())));
     }
-    let mut claim = match definition.parse(name) {
+    let policy = match owner {
+        ClaimOwner::Client(id) if client::get(tx, realm, id)?.is_some_and(|client| client.row.keycloak_claims) => {
+            RolesClaimPolicy::OwnAudience
+        }
+        _ => RolesClaimPolicy::Protected,
+    };
+    let mut claim = match definition.parse(name, policy) {
         Ok(claim) => claim,
         Err(error) => return fail(error),
     };

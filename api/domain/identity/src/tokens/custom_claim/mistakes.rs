@@ -17,7 +17,7 @@ pub(super) fn check_lists(tokens: &[&str]) -> Result<(), String> {
         let (list, after) = rest.split_at(match rest {
             ["attributes", ".", _, ..] => 3,
             ["attributes", "[", _, "]", ..] => 4,
-            ["groups" | "roles" | "scopes" | "amr", ..] => 1,
+            ["groups" | "roles" | "realm_roles" | "scopes" | "amr", ..] => 1,
             _ => continue,
         });
         let is_used_as_string = match (before, after) {

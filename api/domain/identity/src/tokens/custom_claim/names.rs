@@ -13,8 +13,16 @@ const RESERVED: &str = "iss sub aud exp nbf iat jti azp client_id scope scp nonc
 /// Claims by which services other than the client grant access, besides [`AARC_CLAIMS`].
 const PROTECTED: [&str; 5] = ["groups", "roles", "attr", "eduperson_assurance", "username"];
 
+/// Whether an owner may define `roles` for access tokens.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum RolesClaimPolicy {
+    Protected,
+    /// The owner is a client with Keycloak's claims. Only tokens for its own audiences get the claim.
+    OwnAudience,
+}
+
 /// Checks a claim's name. Letter case is ignored, because some JSON libraries ignore it.
-pub(super) fn validate(name: &str, destinations: u32) -> Result<(), CustomClaimError> {
+pub(super) fn validate(name: &str, destinations: u32, policy: RolesClaimPolicy) -> Result<(), CustomClaimError> {
     // `=` separates a SAML attribute from its claim.
     if !(1..=MAX_NAME_BYTES).contains(&name.len()) || !name.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'=')
     {
@@ -24,8 +32,9 @@ pub(super) fn validate(name: &str, destinations: u32) -> Result<(), CustomClaimE
     if folded.starts_with("wlcg.") || RESERVED.split(' ').any(|reserved| reserved == folded) {
         return Err(CustomClaimError::ReservedName(name.to_owned()));
     }
-    let reaches_services =
-        ClaimDestination::AccessToken.is_in(destinations) || ClaimDestination::Introspection.is_in(destinations);
+    let is_exempt = name == "roles" && policy == RolesClaimPolicy::OwnAudience;
+    let reaches_services = (ClaimDestination::AccessToken.is_in(destinations) && !is_exempt)
+        || ClaimDestination::Introspection.is_in(destinations);
     if reaches_services && PROTECTED.iter().chain(&AARC_CLAIMS).any(|protected| *protected == folded) {
         return Err(CustomClaimError::ProtectedName(name.to_owned()));
     }

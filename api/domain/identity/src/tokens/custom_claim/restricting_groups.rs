@@ -25,5 +25,7 @@ pub(crate) fn list_restricting_groups(read: &impl Read, realm: &RealmId) -> Resu
 fn is_positive(expression: &str) -> bool {
     let tokens: Vec<&str> =
         tokenize(expression).into_iter().map(|(_, token)| token).filter(|token| !matches!(*token, "(" | ")")).collect();
-    tokens.split(|token| matches!(*token, "and" | "or")).all(|operand| matches!(operand, [_, "in", "groups" | "roles"]))
+    tokens
+        .split(|token| matches!(*token, "and" | "or"))
+        .all(|operand| matches!(operand, [_, "in", "groups" | "roles" | "realm_roles"]))
 }

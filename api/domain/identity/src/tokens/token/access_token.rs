@@ -8,7 +8,7 @@ use super::group_limit::PROXY_GROUPS;
 use super::issuance_decision::{DelegatedSubject, ExchangedSubject, IssueTokenError, TokenPermit, UserLogin};
 use super::jti::Jti;
 use super::profile::{JwtProfile, WLCG_ANY_AUDIENCE};
-use super::user_claims::{GROUPS, ROLES};
+use super::user_claims::{AUTHORIZED_PARTY, GROUPS, ROLES};
 use super::wlcg_claims::{self, WLCG_VERSION};
 use super::{act, roles};
 use crate::authentication::session::Amr;
@@ -145,6 +145,7 @@ pub(super) fn build_claims(permit: &TokenPermit, jti: &Jti) -> Result<(u64, Vec<
     };
     let user_login = permit.login.as_ref().filter(|login| includes_login_claims(permit, login));
     let mut user_claims = build_user_claims(permit);
+    permit.add_keycloak_token_claims(&mut user_claims, Confirmation::token_type(permit.confirmation.as_ref()));
     permit.custom_claims.add_to(&mut user_claims, ClaimDestination::AccessToken);
     let claims = AccessTokenPayload {
         wlcg_ver: wlcg.then_some(WLCG_VERSION),
@@ -180,14 +181,16 @@ fn build_user_claims(permit: &TokenPermit) -> Map<String, Value> {
         // The list can be too long for a header, so the scope alone does not add it.
         (_, GROUPS) => include_authn_info,
         // INDIGO IAM's WLCG access tokens always carry attributes, and never the organisation's name.
-        (JwtProfile::Aarc, _) | (JwtProfile::Wlcg, "attr") => true,
+        (JwtProfile::Aarc | JwtProfile::KcStandard, _) | (JwtProfile::Wlcg, "attr") => true,
         (JwtProfile::Kc, name) => name == ROLES,
         (JwtProfile::Wlcg, "organisation_name") => false,
         _ => include_authn_info,
     });
     permit.add_wlcg_groups(&mut out);
     out.extend(
-        permit.roles.to_claims(profile, &roles::target_applications(permit.audience.values(), permit.client.as_str())),
+        permit
+            .roles
+            .to_claims(profile, &roles::target_applications(permit.audience.values(), permit.client.as_str(), profile)),
     );
     if let Some(limit) = &permit.group_limit {
         out.insert(PROXY_GROUPS.into(), limit.names().into());
@@ -204,6 +207,14 @@ impl TokenPermit {
                 subject_client.to_string()
             }
             (None, _) => self.client.to_string(),
+        }
+    }
+
+    /// Adds the claims by which Keycloak's adapters check a token's type and client, if the profile has them.
+    pub(super) fn add_keycloak_token_claims(&self, out: &mut Map<String, Value>, token_type: &str) {
+        if self.profile == JwtProfile::KcStandard {
+            out.insert("typ".into(), token_type.into());
+            out.insert(AUTHORIZED_PARTY.into(), self.client.as_str().into());
         }
     }
 

@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 use super::profile::JwtProfile;
 use super::roles::TokenRoles;
 use super::scope_evaluation::current_user_scopes;
-use super::user_claims::TokenUser;
+use super::user_claims::{ROLES, TokenUser};
 use super::verify::VerifiedToken;
 use crate::authentication::session::{Amr, LiveSession};
 use crate::clients::client::Clients;
@@ -41,14 +41,15 @@ impl<'a> ClaimSubject<'a> {
         realm: &StoredRecord<Realms>,
         client: &StoredRecord<Clients>,
     ) -> Result<TokenRoles, AbortError> {
-        let roles = TokenRoles::load(read, client, self.user, JwtProfile::Iam, [client.client_id().as_str()])?;
+        let profile = JwtProfile::for_client(&client.row, &client.row.scopes()?, &realm.row)?;
+        let roles = TokenRoles::load(read, client, self.user, profile, [client.client_id().as_str()])?;
         let are_withheld = !roles.is_empty()
             && !Amr::is_multi_factor(self.amr)
             && access::roles_require_second_factor(read, realm, self.user.id())?;
         Ok(if are_withheld { TokenRoles::default() } else { roles })
     }
 
-    fn to_variables(self, roles: Vec<&'a str>) -> UserVariables<'a> {
+    fn to_variables(self, roles: &'a TokenRoles, client_id: &str) -> UserVariables<'a> {
         let row = self.user.row();
         let trusted = row.attributes.iter().filter(|entry| entry.provenance != Provenance::SelfService.to_stored());
         let group_names = self.user.groups().iter().map(|group| group.full_name.as_str());
@@ -61,7 +62,8 @@ impl<'a> ClaimSubject<'a> {
             email: row.primary_email().filter(|email| email.verified).map_or("", |email| &email.value),
             attributes: trusted.map(|entry| (entry.name.as_str(), entry.value.as_str())).collect(),
             groups: self.user.facts().groups.iter().copied().zip(group_names).collect(),
-            roles,
+            roles: roles.names_in(client_id),
+            realm_roles: roles.names_in(""),
             amr: self.amr.iter().map(|method| method.name()).collect(),
             acr: self.acr.unwrap_or_default(),
         }
@@ -103,11 +105,12 @@ impl CustomClaimValues {
             definitions.clone().map(|(_, _, claim)| CompiledExpression::from_stored(&claim.expression)).collect();
         let is_used = |variable| expressions.iter().flatten().any(|expression| expression.uses(variable));
 
-        let without_roles = subject.filter(|subject| subject.roles.is_none() && is_used(Variable::Roles));
+        let uses_roles = is_used(Variable::Roles) || is_used(Variable::RealmRoles);
+        let without_roles = subject.filter(|subject| subject.roles.is_none() && uses_roles);
         let loaded =
             without_roles.map(|subject| subject.load_roles(read, realm, client)).transpose()?.unwrap_or_default();
         let client_id = client.client_id().as_str();
-        let user = subject.map(|subject| subject.to_variables(subject.roles.unwrap_or(&loaded).names_in(client_id)));
+        let user = subject.map(|subject| subject.to_variables(subject.roles.unwrap_or(&loaded), client_id));
         let user = user.unwrap_or_default();
         let scopes: Vec<&str> = scopes.iter().map(Scope::as_str).collect();
         let context = ExpressionContext::build(client_id, &scopes, &user, is_used);
@@ -192,6 +195,13 @@ impl CustomClaimValues {
                 (Some(Value::Array(items)), Some(Value::Array(issued))) => items.retain(|item| issued.contains(item)),
                 (value, issued) => *value = value.take().filter(|current| Some(current) == issued),
             }
+        }
+    }
+
+    /// Keeps a custom claim named `roles` out of the access token.
+    pub(super) fn withhold_roles_from_access_token(&mut self) {
+        for claim in self.claims.iter_mut().filter(|claim| claim.name == ROLES) {
+            claim.destinations &= !(ClaimDestination::AccessToken as u32);
         }
     }
 

@@ -7,7 +7,7 @@ use super::aarc_claims::VOPERSON_ID;
 use super::active::ActiveToken;
 use super::profile::JwtProfile;
 use super::scope_evaluation::{current_client_scopes, current_user_scopes};
-use super::user_claims::{ROLES, ROLES_OF, TokenUser};
+use super::user_claims::{AUTHORIZED_PARTY, ROLES, ROLES_OF, TokenUser};
 use super::verify::{AccessClaims, VerifiedToken};
 use super::wlcg_claims::WLCG_VERSION_CLAIM;
 use crate::realms::realm::Realms;
@@ -34,6 +34,8 @@ impl JwtProfile {
             Self::Wlcg
         } else if has_claim(VOPERSON_ID) {
             Self::Aarc
+        } else if has_claim(AUTHORIZED_PARTY) {
+            Self::KcStandard
         } else if has_claim(ROLES) && !has_claim(ROLES_OF) {
             Self::Kc
         } else {

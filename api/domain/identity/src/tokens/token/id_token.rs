@@ -143,6 +143,7 @@ pub(super) fn build_claims(
     let wlcg = permit.profile == JwtProfile::Wlcg;
     let mut user_claims = build_user_claims(permit, &login.user);
     permit.add_wlcg_groups(&mut user_claims);
+    permit.add_keycloak_token_claims(&mut user_claims, "ID");
     user_claims.extend(permit.roles.to_claims(permit.profile, &[permit.client.as_str()]));
     permit.custom_claims.add_to(&mut user_claims, ClaimDestination::IdToken);
     let claims = IdTokenPayload {

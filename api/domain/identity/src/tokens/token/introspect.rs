@@ -26,7 +26,7 @@ use crate::tokens::sender_constraint::Confirmation;
 const STANDARD_FIELD_COUNT: usize = 12;
 
 /// The further claims that a response takes from the token, because they cannot change after it is issued.
-const COPIED_CLAIMS: [&str; 7] = ["wlcg.ver", "sector", "auth_time", "acr", "amr", "act", "cnf"];
+const COPIED_CLAIMS: [&str; 8] = ["wlcg.ver", "sector", "azp", "auth_time", "acr", "amr", "act", "cnf"];
 
 /// The reason an introspection request is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -145,6 +145,9 @@ fn introspect_access_token(
             Err(error) => return Ok(Introspection::Inactive(error.into())),
         };
     custom_claims.limit_to_issued(&token.claims.other_claims);
+    if JwtProfile::from_claims(&token.claims) != JwtProfile::KcStandard {
+        custom_claims.withhold_roles_from_access_token();
+    }
     let mut out = build_fields(
         token,
         &filter_visible_scopes(&scopes, &caller_scopes, &realm.row.path_scopes),

@@ -369,8 +369,16 @@ pub(super) fn decide_with(
         TokenSubject::Exchanged(subject) => Some(subject),
         TokenSubject::Client | TokenSubject::User(_) => None,
     };
-    let audience = request.audience.or_default(&client.default_audiences);
     let no_scopes = ScopeList::default();
+    let granted = request.scopes.unwrap_or(&no_scopes);
+    let (source, audience) = match request.subject {
+        TokenSubject::Client => {
+            (ScopeSource::Request(request.scopes), client.audience_for_request(request.audience, request.scopes))
+        }
+        TokenSubject::User(_) | TokenSubject::Exchanged(_) => {
+            (ScopeSource::Grant(granted), client.audience_for_scopes(request.audience, |scope| granted.has(scope)))
+        }
+    };
     let input = EvaluationInput {
         client: request.client,
         auth_method: request.auth_method,
@@ -381,12 +389,7 @@ pub(super) fn decide_with(
             .and_then(|subject| if let DelegatedSubject::Client(id) = &subject.subject { Some(id) } else { None }),
         grant_type: request.grant_type,
         audiences: audience.values(),
-        scopes: match request.subject {
-            TokenSubject::Client => ScopeSource::Request(request.scopes),
-            TokenSubject::User(_) | TokenSubject::Exchanged(_) => {
-                ScopeSource::Grant(request.scopes.unwrap_or(&no_scopes))
-            }
-        },
+        scopes: source,
     };
     let evaluation = evaluate(read, realm, &input)?;
     let scopes = match evaluation.outcome() {
@@ -413,10 +416,13 @@ pub(super) fn decide_with(
         return Ok(Err(IssueTokenError::SecondFactorRequired));
     }
     let subject = signed_in.as_ref().map(|login| login.to_claim_subject(&roles));
-    let custom_claims = match CustomClaimValues::evaluate(read, realm, request.client, &scopes, subject)? {
+    let mut custom_claims = match CustomClaimValues::evaluate(read, realm, request.client, &scopes, subject)? {
         Ok(values) => values,
         Err(error) => return Ok(Err(error.into())),
     };
+    if evaluation.profile != JwtProfile::KcStandard || !access::is_own_audience(request.client, &audience) {
+        custom_claims.withhold_roles_from_access_token();
+    }
     // A token must not outlive any role that it contains, or the access that it was issued for.
     let seconds_left = roles.seconds_left(read.now()).min(seconds_until(evaluation.access_expiry, read.now()));
     let nbf = evaluation.profile.has_nbf(settings.include_nbf);

@@ -2,6 +2,8 @@
 
 use raft_store_core::AbortError;
 
+use crate::clients::client::Client;
+use crate::realms::realm::Realm;
 use crate::tokens::scope::ScopeList;
 
 /// The audience of a WLCG token for which none was requested: every service of the infrastructure.
@@ -18,10 +20,13 @@ pub enum JwtProfile {
     Aarc,
     /// Groups are listed in Keycloak's style.
     Kc,
+    /// The `kc` profile of a client with `keycloak_claims`: it has Keycloak's standard claims, and does not list groups
+    /// as `roles`. Neither a scope nor a realm can select it.
+    KcStandard,
 }
 
 impl JwtProfile {
-    /// All profiles.
+    /// The profiles that a scope or a realm can select.
     pub const ALL: [Self; 4] = [Self::Iam, Self::Wlcg, Self::Aarc, Self::Kc];
 
     /// Returns the profile's name, which is also the scope that selects it.
@@ -31,7 +36,7 @@ impl JwtProfile {
             Self::Iam => "iam",
             Self::Wlcg => "wlcg",
             Self::Aarc => "aarc",
-            Self::Kc => "kc",
+            Self::Kc | Self::KcStandard => "kc",
         }
     }
 
@@ -46,7 +51,7 @@ impl JwtProfile {
             Self::Iam => 1,
             Self::Wlcg => 2,
             Self::Aarc => 3,
-            Self::Kc => 4,
+            Self::Kc | Self::KcStandard => 4,
         }
     }
 
@@ -54,10 +59,26 @@ impl JwtProfile {
         Self::ALL.into_iter().find(|profile| profile.stored() == value).ok_or_else(|| AbortError::corrupt("profile"))
     }
 
-    /// Chooses the profile of a client's tokens: the one that its scopes name, if they name exactly one, or else the
-    /// realm's default.
+    /// Returns the profile of a client's tokens. `client_scopes` are the client's scopes, which callers have parsed.
+    ///
+    /// # Errors
+    /// When the realm's record holds a value this version does not know.
+    pub fn for_client(client: &Client, client_scopes: &ScopeList, realm: &Realm) -> Result<Self, AbortError> {
+        Ok(if client.keycloak_claims {
+            Self::KcStandard
+        } else {
+            Self::choose(client_scopes, realm.default_profile()?)
+        })
+    }
+
+    /// Returns whether tokens have realm roles, and list roles in `realm_access` and `resource_access`.
     #[must_use]
-    pub fn choose(client: &ScopeList, default: Self) -> Self {
+    pub const fn has_keycloak_roles(self) -> bool {
+        matches!(self, Self::Kc | Self::KcStandard)
+    }
+
+    /// Chooses the profile that a client's scopes name, if they name exactly one, or else the realm's default.
+    fn choose(client: &ScopeList, default: Self) -> Self {
         let mut profiles = Self::ALL.into_iter().filter(|profile| client.has(profile.name()));
         match (profiles.next(), profiles.next()) {
             (Some(profile), None) => profile,
@@ -70,7 +91,7 @@ impl JwtProfile {
     pub(super) const fn has_nbf(self, include_nbf: bool) -> bool {
         match self {
             Self::Iam => include_nbf,
-            Self::Wlcg | Self::Kc => true,
+            Self::Wlcg | Self::Kc | Self::KcStandard => true,
             Self::Aarc => false,
         }
     }

@@ -19,8 +19,10 @@ use crate::{RecordKey as _, access};
 pub(super) struct TokenRoles(Vec<EffectiveAppRole>);
 
 /// Returns the applications whose roles an access token has: its audiences, or its own client if it has no audience.
-pub(super) fn target_applications<'a>(audience: &'a [String], client: &'a str) -> Vec<&'a str> {
-    if audience.is_empty() { vec![client] } else { audience.iter().map(String::as_str).collect() }
+/// Keycloak's standard claims always have those of the token's own client.
+pub(super) fn target_applications<'a>(audience: &'a [String], client: &'a str, profile: JwtProfile) -> Vec<&'a str> {
+    let has_own_roles = audience.is_empty() || profile == JwtProfile::KcStandard;
+    audience.iter().map(String::as_str).chain(has_own_roles.then_some(client)).collect()
 }
 
 /// Returns the lifetime in seconds of a token that must expire at `expiry`, at least one.
@@ -42,7 +44,7 @@ impl TokenRoles {
         let mut relevant = Vec::new();
         let clients =
             applications.into_iter().filter(|id| access::can_carry_roles(client, id) && ClientId::parse(id).is_ok());
-        for application in clients.chain((profile == JwtProfile::Kc).then_some("")) {
+        for application in clients.chain(profile.has_keycloak_roles().then_some("")) {
             if !catalogues.get(application)?.roles.is_empty() {
                 relevant.push(application);
             }
@@ -92,7 +94,7 @@ impl TokenRoles {
         let realm_roles = by_application.remove("");
         let mut out = Map::new();
         by_application.retain(|application, _| applications.contains(application));
-        if profile == JwtProfile::Kc {
+        if profile.has_keycloak_roles() {
             out.extend(realm_roles.map(|names| (REALM_ACCESS.to_owned(), json!({ ROLES: names }))));
             if !by_application.is_empty() {
                 let entries = by_application.into_iter().map(|(id, names)| (id.to_owned(), json!({ ROLES: names })));
@@ -121,7 +123,8 @@ pub(super) fn current_role_claims(
         return Ok(Map::new());
     }
     let profile = JwtProfile::from_claims(claims);
-    let mut applications = target_applications(claims.aud.as_ref().map_or(&[], |aud| aud.values()), &claims.client_id);
+    let mut applications =
+        target_applications(claims.aud.as_ref().map_or(&[], |aud| aud.values()), &claims.client_id, profile);
     // Some profiles add a default audience to a token for which none was requested.
     if matches!(applications.as_slice(), [one] if *one == claims.iss || *one == super::WLCG_ANY_AUDIENCE) {
         applications = vec![&claims.client_id];

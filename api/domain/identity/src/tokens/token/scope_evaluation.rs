@@ -141,7 +141,7 @@ pub(super) fn evaluate(
 ) -> Result<TokenEvaluation, AbortError> {
     let client_scopes = input.client.row.scopes()?;
     let path_scopes = realm.row.path_scopes.as_slice();
-    let profile = JwtProfile::choose(&client_scopes, realm.row.default_profile()?);
+    let profile = JwtProfile::for_client(&input.client.row, &client_scopes, &realm.row)?;
     let (token_user, user_error) = load_user(read, realm, input)?;
     let subject_client = input.subject_client.map_or(Ok(None), |id| client::get(read, &realm.key, id))?;
     let service = subject_client.as_ref().unwrap_or(input.client);
@@ -152,9 +152,19 @@ pub(super) fn evaluate(
         Err(denial) => (NO_EXPIRY, Some(denial.into())),
     };
     let mut error = check_client(input).or(user_error).or(access_error);
+    let with_defaults = match input.scopes {
+        ScopeSource::Request(requested) => input.client.row.add_default_scopes(requested, &client_scopes, path_scopes),
+        ScopeSource::Grant(_) => None,
+    };
+    let source = match &with_defaults {
+        None => input.scopes,
+        // An empty request would stand for all scopes of the client.
+        Some(scopes) if scopes.is_empty() => ScopeSource::Grant(scopes),
+        Some(scopes) => ScopeSource::Request(Some(scopes)),
+    };
     let scopes = match (input.user, &token_user) {
         (None, _) => {
-            let mut verdicts = evaluate_scopes(&client_scopes, path_scopes, input.scopes, |_| ScopeVerdict::HELD);
+            let mut verdicts = evaluate_scopes(&client_scopes, path_scopes, source, |_| ScopeVerdict::HELD);
 
             // The owners are not present, just like a user whose token is refreshed.
             if !owner_limits::apply(read, realm, service, AccessMethod::RefreshToken, &mut verdicts)? {
@@ -166,7 +176,7 @@ pub(super) fn evaluate(
             let policies = token_user.load_policies(read, realm)?;
             let roles = load_roles(read, realm, token_user, &client_scopes)?;
             let evaluate_held = |scope: &Scope| evaluate_for_user(&policies, token_user, &roles, scope);
-            let verdicts = evaluate_scopes(&client_scopes, path_scopes, input.scopes, evaluate_held);
+            let verdicts = evaluate_scopes(&client_scopes, path_scopes, source, evaluate_held);
             // A grant holds the scopes that its user saw, and nothing is added later.
             if matches!(input.scopes, ScopeSource::Request(_)) {
                 let verdicts =

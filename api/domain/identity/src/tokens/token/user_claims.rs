@@ -55,6 +55,8 @@ pub(super) const GROUPS: &str = "groups";
 pub(super) const ROLES: &str = "roles";
 /// The claim that lists the applications that the roles belong to.
 pub(super) const ROLES_OF: &str = "roles_of";
+/// The claim for the client that a token was issued to. Only tokens with Keycloak's standard claims have it.
+pub(super) const AUTHORIZED_PARTY: &str = "azp";
 /// Keycloak's claim for realm roles.
 pub(super) const REALM_ACCESS: &str = "realm_access";
 /// Keycloak's claim for application roles.
@@ -190,6 +192,11 @@ impl TokenUser {
     }
 
     fn token_claims_by_scope(&self, scopes: &ScopeList, profile: JwtProfile) -> Map<String, Value> {
+        if profile == JwtProfile::KcStandard {
+            let mut out = self.userinfo_claims_by_scope(scopes, profile);
+            out.retain(|name, _| !["organisation_name", "updated_at", "ssh_keys"].contains(&name.as_str()));
+            return out;
+        }
         let mut out = Map::new();
         self.add_groups(&mut out, scopes);
         if profile == JwtProfile::Aarc {
@@ -265,6 +272,7 @@ impl TokenUser {
         match profile {
             JwtProfile::Aarc => self.add_affiliation(&mut out, scopes),
             JwtProfile::Kc => drop(out.insert(ROLES.into(), self.group_names())),
+            JwtProfile::KcStandard => {}
             JwtProfile::Iam | JwtProfile::Wlcg => self.affiliation.add_claims(&mut out, scopes, &self.groups),
         }
         if scopes.has("ssh-keys") && !row.ssh_keys.is_empty() {
@@ -289,7 +297,7 @@ impl TokenUser {
             JwtProfile::Aarc if aarc_claims::has_entitlement_scope(scopes) => {
                 self.affiliation.format_entitlements(&self.groups)
             }
-            JwtProfile::Aarc | JwtProfile::Iam => Vec::new(),
+            JwtProfile::Aarc | JwtProfile::Iam | JwtProfile::KcStandard => Vec::new(),
             JwtProfile::Kc => self.groups.iter().map(|group| group.full_name.clone()).collect(),
         }
     }

@@ -118,7 +118,7 @@ pub(crate) fn build_claims_without_token(
 ) -> Result<Map<String, Value>, AbortError> {
     let token_user = TokenUser::load(read, realm, user)?.in_sector(read, realm, &client.row.pairwise_sector)?;
     let scopes = current_user_scopes(read, realm, &client, &token_user, scopes)?;
-    let profile = JwtProfile::choose(&client.row.scopes()?, realm.row.default_profile()?);
+    let profile = JwtProfile::for_client(&client.row, &client.row.scopes()?, &realm.row)?;
     let mut out = token_user.userinfo_claims(&scopes, profile);
     out.insert("sub".into(), token_user.subject().to_string().into());
     let groups = token_user.token_group_names(&scopes, profile);

@@ -311,19 +311,15 @@ pub(crate) fn check_admission(
     request: &AuthorizationRequest,
 ) -> Result<Result<(), AuthorizeError>, AbortError> {
     let user = session.user();
-    if let Err(denial) = access::check_client_access(
-        read,
-        client,
-        request.audience().or_default(&client.row.default_audiences).values(),
-        AccessSubject::User(user.id()),
-    )? {
+    let audience = request.effective_audience(&client.row);
+    if let Err(denial) = access::check_client_access(read, client, audience.values(), AccessSubject::User(user.id()))? {
         return Ok(Err(denial.into()));
     }
     let scopes = request.scopes().filter(|scopes| !scopes.is_empty()).map_or_else(|| client.row.scopes(), Ok)?;
     if !session.has_second_factor()
         && ((request.prefers_second_factor() && factor::is_available(read))
             || access::scopes_need_skipped_factor(session, &scopes)
-            || needs_second_factor(read, realm, client, user, &request.audience(), &session.record().trusted_device)?)
+            || needs_second_factor(read, realm, client, user, &audience, &session.record().trusted_device)?)
     {
         return Ok(Err(AuthorizeError::SecondFactorRequired));
     }

@@ -42,7 +42,7 @@ impl LoginRequirements {
         Ok(Self {
             max_age: effective_max_age(&client.row, request),
             needs_mfa: request.prefers_second_factor()
-                || access::requires_second_factor(read, &client, &request.audience())?,
+                || access::requires_second_factor(read, &client, &request.effective_audience(&client.row))?,
             selects_account: request.prompts().has(Prompt::SelectAccount),
             login_hint: request.login_hint().map(str::to_owned),
         })

@@ -10,6 +10,7 @@ use raft_store_core::ClusterLevel;
 use super::error::{AuthorizeError, AuthorizeRedirectError, AuthorizeRequestError};
 use super::prompt::PromptSet;
 use super::response_target::RequestedTarget;
+use crate::clients::client::Client;
 use crate::clients::client::registration::document::FetchedDocument;
 use crate::ids::ClientId;
 use crate::opaque_token::TokenHash;
@@ -267,6 +268,11 @@ impl AuthorizationRequest {
 
     pub(crate) fn audience(&self) -> Audience {
         Audience::from_stored(&self.0.audience, self.0.audience_open)
+    }
+
+    /// Returns the requested audience, or else the client's default audiences for the requested scopes.
+    pub(super) fn effective_audience(&self, client: &Client) -> Audience {
+        client.audience_for_request(&self.audience(), self.scopes().as_ref()).into_owned()
     }
 
     pub(crate) fn code_challenge(&self) -> Option<&str> {

@@ -1,5 +1,7 @@
 //! Imports users and groups from a running SCIM server, page by page. SCIM never returns passwords.
 
+mod inventory;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
@@ -16,10 +18,11 @@ use crate::external_http;
 use crate::import::records::Progress;
 use crate::input;
 use crate::output::print_note;
-use crate::table::array_field;
+use crate::units::pluralise;
 
 const ENTERPRISE_SCHEMA: &str = "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User";
 const INDIGO_SCHEMA: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
+const INDIGO_GROUP_SCHEMA: &str = "urn:indigo-dc:scim:schemas:IndigoGroup";
 
 #[derive(Args)]
 pub(crate) struct ImportScimArgs {
@@ -231,21 +234,29 @@ fn add_groups(plan: &mut ImportPlan, resources: &[Value], key: impl Fn(&str, &st
         let id = get_str(group, "id");
         let ancestor = full
             .match_indices('/')
-            .filter_map(|(timestamp, _)| full.get(..timestamp))
+            .filter_map(|(end, _)| full.get(..end))
             .filter(|ancestor| !by_path.contains_key(ancestor));
         for (name, own_id, id) in
             ancestor.map(|ancestor| (ancestor, key_for_path(ancestor), "")).chain([(full, key("group", id), id)])
         {
             let (parent, leaf) =
                 name.rsplit_once('/').map_or((None, name), |(parent, leaf)| (Some(key_for_path(parent)), leaf));
-            let former = ImportedGroup {
+            let own_text = |object, name| if id.is_empty() { String::new() } else { get_str(object, name).to_owned() };
+            let imported = ImportedGroup {
                 id: is_uuid(id).then(|| id.to_owned()),
                 parent,
                 name: leaf.to_owned(),
+                description: own_text(get_attribute(group, INDIGO_GROUP_SCHEMA), "description"),
+                external_id: own_text(group, "externalId"),
                 ..ImportedGroup::default()
             };
             if !id.is_empty() || !plan.contains(&own_id) {
-                plan.add_at_depth(name.matches('/').count(), ("Groups", name), own_id, ImportRecordKind::Group(former));
+                plan.add_at_depth(
+                    name.matches('/').count(),
+                    ("Groups", name),
+                    own_id,
+                    ImportRecordKind::Group(imported),
+                );
             }
         }
     }
@@ -265,6 +276,15 @@ pub(crate) async fn build_plan(args: &ImportScimArgs) -> Result<ImportPlan, CliE
         |kind: &str, id: &str| if is_uuid(id) { format!("{kind}:{id}") } else { format!("{kind}:{} {id}", args.from) };
     let mut plan = ImportPlan::default();
     add_groups(&mut plan, &group_resources, build_key);
+    inventory::report(&mut plan, "Users", &users);
+    inventory::report(&mut plan, "Groups", &group_resources);
+    let without_status = users.iter().filter(|user| get_attribute(user, "active").is_null()).count();
+    if without_status != 0 {
+        let reason = "the server does not say whether they are active, so closed accounts are imported as active";
+        plan.report_row(RowVerdict::Urgent, ("Users", &pluralise(without_status, "user")), reason);
+    }
+    let group_paths: BTreeMap<&str, &str> =
+        group_resources.iter().map(|group| (get_str(group, "id"), get_str(group, "displayName"))).collect();
     for user in &users {
         let row_ref = ("Users", get_str(user, "userName"));
         let own_id = build_key("person", get_str(user, "id"));
@@ -289,15 +309,20 @@ pub(crate) async fn build_plan(args: &ImportScimArgs) -> Result<ImportPlan, CliE
         }
     }
     for group in &group_resources {
-        for member in array_field(group, "members") {
+        for member in iter_array(group, "members") {
             let id = get_str(member, "value");
             let label = format!("{}: {}", get_str(group, "displayName"), get_str(member, "value"));
-            if !plan.contains(&build_key("group", id)) {
-                plan.add_membership(
+            let subgroup_prefix = format!("{}/", get_str(group, "displayName"));
+            match group_paths.get(id) {
+                Some(path) if path.starts_with(&subgroup_prefix) => {}
+                Some(path) => {
+                    plan.reject(("Groups", &label), format!("the group {path} cannot be a member of another"));
+                }
+                None => plan.add_membership(
                     ("Groups", &label),
                     &build_key("person", id),
                     &build_key("group", get_str(group, "id")),
-                );
+                ),
             }
         }
     }

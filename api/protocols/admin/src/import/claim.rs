@@ -1,0 +1,40 @@
+//! Imports the custom claims of clients.
+
+use woad_admin_api::claim::SetClaimRequest;
+use woad_identity::tokens::custom_claim::{self, ClaimOwner};
+use woad_identity::transaction_step::TransactionStep as _;
+
+use super::{ImportError, ImportedRecord, Importer, reject};
+use crate::claims::to_definition;
+
+impl Importer<'_, '_, '_> {
+    pub(super) fn import_claim(
+        &mut self,
+        client: &str,
+        name: &str,
+        request: &SetClaimRequest,
+    ) -> Result<ImportedRecord, ImportError> {
+        let definition = to_definition(request.clone());
+        // A dry run does not get further, because the client does not exist in it.
+        definition.validate_for_import(name).map_err(reject)?;
+        let id = self.resolve_client(client)?;
+        match self.call.authorize_read(self.tx, &self.realm.key)?.client(&id)? {
+            Some(client) if client.row.keycloak_claims => {}
+            // The tokens of a client from an earlier release must not change unnoticed.
+            Some(_) => {
+                return Err(reject(
+                    "its client does not have Keycloak's claims: enable them with woadctl client update \
+                     --keycloak-claims, and import again",
+                ));
+            }
+            None => return Err(reject("its client was deleted here")),
+        }
+        let owner = ClaimOwner::Client(id);
+        if custom_claim::list(self.tx, &self.realm.key, &owner, self.caller)?.contains_key(name) {
+            let notes = vec!["the client already has a claim with this name, which is kept".to_owned()];
+            return Ok(ImportedRecord { already_existed: true, notes, ..ImportedRecord::default() });
+        }
+        custom_claim::set(self.tx, &self.realm.key, &owner, name, &definition, self.caller).into_result()?;
+        Ok(ImportedRecord::default())
+    }
+}

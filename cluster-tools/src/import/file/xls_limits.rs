@@ -1,0 +1,152 @@
+//! Checks the size of an XLS workbook before it is parsed ([MS-XLS] §2.4). The parser allocates every cell between the
+//! corners of a sheet, and a copy of a shared string for each cell that uses it.
+//!
+//! [MS-XLS]: https://learn.microsoft.com/openspecs/office_file_formats/ms-xls
+
+use std::io::{Cursor, Read as _};
+
+use super::workbook_limits::{WorkbookError, WorkbookSize};
+
+const END_OF_SHEET: u64 = 0x000A;
+const CONTINUE: u64 = 0x003C;
+const SHEET: u64 = 0x0085;
+const SHARED_STRINGS: u64 = 0x00FC;
+const SHARED_STRING_CELL: u64 = 0x00FD;
+const DIMENSIONS: u64 = 0x0200;
+const NUMBER_RUN: u64 = 0x00BD;
+/// The other records that begin with the row and column of a cell that has content.
+const OTHER_CELLS: [u64; 6] = [0x0006, 0x00D6, 0x0203, 0x0204, 0x0205, 0x027E];
+
+/// Reads a little-endian number. Missing bytes count as zero.
+fn read_number(data: &[u8], offset: usize, length: usize) -> u64 {
+    data.iter().skip(offset).take(length).rev().fold(0, |number, byte| number << 8 | u64::from(*byte))
+}
+
+fn to_usize(number: u64) -> usize {
+    usize::try_from(number).unwrap_or(usize::MAX)
+}
+
+/// Iterates over the type and the data of each record, up to the end of the first sheet.
+fn iter_records(mut stream: &[u8]) -> impl Iterator<Item = (u64, &[u8])> {
+    std::iter::from_fn(move || {
+        let (header, rest) = stream.split_at_checked(4)?;
+        let (data, rest) = rest.split_at_checked(to_usize(read_number(header, 2, 2)))?;
+        stream = rest;
+        Some((read_number(header, 0, 2), data)).filter(|(kind, _)| *kind != END_OF_SHEET)
+    })
+}
+
+/// Returns the number of characters of each shared string. A string may continue in the next record, which then begins
+/// with the width of its characters.
+fn measure_strings<'a>(first: &'a [u8], mut continuations: impl Iterator<Item = &'a [u8]>) -> Option<Vec<u64>> {
+    let mut lengths = Vec::new();
+    let mut data = first.get(8..)?;
+    loop {
+        while data.is_empty() {
+            let Some(next) = continuations.next() else { return Some(lengths) };
+            data = next;
+        }
+        let mut characters = to_usize(read_number(data, 0, 2));
+        lengths.push(characters as u64);
+        let mut flags = read_number(data, 2, 1);
+        let runs_field = if flags & 8 == 0 { 0 } else { 2 };
+        let extension_field = if flags & 4 == 0 { 0 } else { 4 };
+        let mut trailer =
+            to_usize(4 * read_number(data, 3, runs_field) + read_number(data, 3 + runs_field, extension_field));
+        data = data.get(3 + runs_field + extension_field..)?;
+        loop {
+            let width = if flags & 1 == 0 { 1 } else { 2 };
+            let available = characters.min(data.len() / width);
+            characters -= available;
+            data = data.get(available * width..)?;
+            if characters == 0 {
+                break;
+            }
+            data = continuations.next()?;
+            flags = read_number(data, 0, 1);
+            data = data.get(1..)?;
+        }
+        while trailer > data.len() {
+            trailer -= data.len();
+            data = continuations.next()?;
+        }
+        data = data.get(trailer..)?;
+    }
+}
+
+fn measure_sheet(sheet: &[u8], strings: &[u64], size: &mut WorkbookSize) -> Result<(), WorkbookError> {
+    let (mut rows, mut columns, mut records, mut allocated) = (0, 0, 0, 0);
+    for (kind, data) in iter_records(sheet) {
+        let number = |offset, length| read_number(data, offset, length);
+        let (row_end, column_end) = match kind {
+            DIMENSIONS if data.len() < 14 => (number(2, 2), number(6, 2)),
+            DIMENSIONS => (number(4, 4), number(10, 2)),
+            NUMBER_RUN => (number(0, 2) + 1, number(data.len().saturating_sub(2), 2) + 1),
+            _ if kind == SHARED_STRING_CELL || OTHER_CELLS.contains(&kind) => (number(0, 2) + 1, number(2, 2) + 1),
+            _ => (0, 0),
+        };
+        (rows, columns, records) = (row_end.max(rows), column_end.max(columns), records + 1);
+        let shared = strings.get(to_usize(number(6, 4))).filter(|_| kind == SHARED_STRING_CELL);
+        let cells: u64 = (rows * columns).max(records);
+        size.add(cells - allocated, shared.copied().unwrap_or(data.len() as u64))?;
+        allocated = cells;
+    }
+    Ok(())
+}
+
+fn check_stream(stream: &[u8]) -> Result<(), WorkbookError> {
+    let mut from_strings = iter_records(stream).skip_while(|(kind, _)| *kind != SHARED_STRINGS);
+    let strings = from_strings.next().map_or(Some(Vec::new()), |(_, first)| {
+        measure_strings(first, from_strings.take_while(|(kind, _)| *kind == CONTINUE).map(|(_, data)| data))
+    });
+    let strings = strings.ok_or(WorkbookError::Unreadable)?;
+    WorkbookSize::default().add(strings.len() as u64, 0)?;
+    let mut size = WorkbookSize::default();
+    for (_, data) in iter_records(stream).filter(|(kind, _)| *kind == SHEET) {
+        let sheet = stream.get(to_usize(read_number(data, 0, 4))..).ok_or(WorkbookError::Unreadable)?;
+        measure_sheet(sheet, &strings, &mut size)?;
+    }
+    Ok(())
+}
+
+/// Checks an XLS file.
+pub(super) fn check(bytes: &[u8]) -> Result<(), WorkbookError> {
+    let mut file = cfb::CompoundFile::open(Cursor::new(bytes)).map_err(|_| WorkbookError::Unreadable)?;
+    // Excel 95 uses the second name.
+    let name = if file.is_stream("Workbook") { "Workbook" } else { "Book" };
+    let mut stream = Vec::new();
+    let read = file.open_stream(name).and_then(|content| content.take(bytes.len() as u64).read_to_end(&mut stream));
+    read.map_err(|_| WorkbookError::Unreadable)?;
+    check_stream(&stream)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn record(kind: u64, data: &[u8]) -> Vec<u8> {
+        [&kind.to_le_bytes()[..2], &data.len().to_le_bytes()[..2], data].concat()
+    }
+
+    /// Builds a workbook whose only shared string has 16,000 characters, in two records.
+    fn workbook(sheet: &[u8]) -> Vec<u8> {
+        let first = record(SHARED_STRINGS, &[&[0; 8][..], &[0x80, 0x3E, 0], &[b'x'; 8000]].concat());
+        let strings =
+            [first, record(CONTINUE, &[&[0][..], &[b'x'; 8000]].concat()), record(END_OF_SHEET, &[])].concat();
+        [&record(SHEET, &(8 + strings.len()).to_le_bytes()[..4])[..], &strings, sheet].concat()
+    }
+
+    #[test]
+    fn distant_cells_and_repeated_strings_are_counted() {
+        let cell = |row: u8, column: u8| record(SHARED_STRING_CELL, &[0, row, column, 0, 0, 0, 0, 0, 0, 0]);
+        let dimensions = record(DIMENSIONS, &[0, 0, 0, 0, 0, 0, 0, 9, 0, 0, 9, 0, 0, 0]);
+        for (sheet, expected) in [
+            (cell(1, 3), Ok(())),
+            (cell(255, 255), Err(WorkbookError::TooManyCells)),
+            (dimensions, Err(WorkbookError::TooManyCells)),
+            (cell(1, 3).repeat(5000), Err(WorkbookError::TooMuchText)),
+        ] {
+            assert_eq!(check_stream(&workbook(&sheet)), expected);
+        }
+    }
+}

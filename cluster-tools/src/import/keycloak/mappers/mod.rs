@@ -1,0 +1,151 @@
+//! Translates the protocol mappers of a client and of its client scopes into custom claims and default audiences.
+//!
+//! The mappers of a scope become claims of each client that has the scope. A claim of the scope itself would change the
+//! tokens of the clients that the realm already has.
+
+mod attribute_usage;
+mod merge;
+mod standard;
+mod translate;
+
+use std::collections::BTreeSet;
+
+use serde_json::Value;
+use woad_admin_api::claim::SetClaimRequest;
+
+use super::client_scopes::{AssignedScope, ClientScopes};
+use super::inventory::Omissions;
+use super::{array_field, get_bool, get_field, get_str, is_set};
+use crate::import::RowVerdict;
+pub(super) use attribute_usage::AttributeUsage;
+use merge::MergedClaims;
+
+const ACCESS_TOKEN: &str = "access_token";
+const INTROSPECTION: &str = "introspection";
+/// The optional scopes that Keycloak gives to every client, and that few of them request.
+const RARELY_REQUESTED_SCOPES: [&str; 2] = ["microprofile-jwt", "organization"];
+/// The maximum nesting of a claim that an expression can build.
+const MAX_CLAIM_DEPTH: usize = 8;
+
+/// The facts about a client and its realm on which the translation of a mapper depends.
+pub(super) struct MapperContext<'a> {
+    pub(super) client_id: &'a str,
+    pub(super) scopes: &'a ClientScopes<'a>,
+    pub(super) attributes: &'a AttributeUsage<'a>,
+    /// The only realm roles that the client may see, if `fullScopeAllowed` is off.
+    pub(super) allowed_realm_roles: Option<BTreeSet<&'a str>>,
+    pub(super) other_clients_with_roles: Vec<&'a str>,
+}
+
+/// The counterparts of a client's mappers.
+#[derive(Default)]
+pub(super) struct TranslatedMappers<'a> {
+    pub(super) claims: Vec<(String, SetClaimRequest)>,
+    /// The audiences, each with the scope that a token needs for it.
+    pub(super) audiences: BTreeSet<(Option<&'a str>, &'a str)>,
+}
+
+/// The state of translating one client's mappers.
+struct MapperTranslator<'a, 'o> {
+    context: &'o MapperContext<'a>,
+    omissions: &'o mut Omissions,
+    claims: MergedClaims<'a>,
+    audiences: BTreeSet<(Option<&'a str>, &'a str)>,
+}
+
+fn list_destinations(config: &Value) -> Vec<&'static str> {
+    let in_access_token = is_set(config, "access.token.claim");
+    let in_id_token = is_set(config, "id.token.claim");
+    let destinations = [
+        (ACCESS_TOKEN, in_access_token),
+        ("id_token", in_id_token),
+        ("userinfo", get_bool(config, "userinfo.token.claim").unwrap_or(in_id_token)),
+        // Introspection returns the claims of the access token anyway.
+        (INTROSPECTION, !in_access_token && is_set(config, "introspection.token.claim")),
+    ];
+    destinations.into_iter().filter(|(_, is_included)| *is_included).map(|(name, _)| name).collect()
+}
+
+impl<'a> MapperTranslator<'a, '_> {
+    fn report(&mut self, verdict: RowVerdict, reason: String) {
+        self.omissions.add(verdict, "clients", self.context.client_id, reason);
+    }
+
+    fn add_audience(&mut self, config: &'a Value, scope: Option<&AssignedScope<'a>>, label: &str) {
+        let names = ["included.client.audience", "included.custom.audience"].map(|member| get_str(config, member));
+        let Some(audience) = names.into_iter().find(|name| !name.is_empty()) else { return };
+        if is_set(config, "access.token.claim") {
+            self.audiences.insert((scope.filter(|scope| !scope.is_default).map(|scope| scope.name), audience));
+        }
+        if is_set(config, "id.token.claim") && audience != self.context.client_id {
+            self.report(RowVerdict::Urgent, format!("ID tokens lack the audience {audience} of {label}"));
+        }
+    }
+
+    fn add_claims(&mut self, mapper: &'a Value, scope: Option<&AssignedScope<'a>>, label: &str) -> Result<(), String> {
+        for value in translate::translate(mapper, self.context)? {
+            if value.path.len() > MAX_CLAIM_DEPTH {
+                return Err(format!("its claim is nested more than {MAX_CLAIM_DEPTH} levels deep"));
+            }
+            let mut destinations = list_destinations(get_field(mapper, "config"));
+            let is_for_services = |destination: &&str| [ACCESS_TOKEN, INTROSPECTION].contains(destination);
+            if value.path.first().is_some_and(|name| name == "groups") && destinations.iter().any(is_for_services) {
+                destinations.retain(|destination| !is_for_services(destination));
+                let reason = format!(
+                    "access tokens lack the claim groups of {label}, because other services trust that name; if a service \
+                     reads it there, define it under another name with woadctl claim set"
+                );
+                self.report(RowVerdict::Urgent, reason);
+            }
+            if !destinations.is_empty() {
+                let condition = scope.filter(|scope| !scope.is_implicit()).map(|scope| scope.name);
+                self.claims.add(value, condition, destinations)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn add_mapper(&mut self, mapper: &'a Value, scope: Option<&AssignedScope<'a>>) {
+        let name = get_str(mapper, "name");
+        let config = get_field(mapper, "config");
+        self.omissions.check_members("mappers", name, mapper);
+        if get_str(mapper, "protocol") == "saml"
+            || standard::is_standard(mapper, scope.map_or("", |scope| scope.name), self.context)
+        {
+            return;
+        }
+        let origin = scope.map(|scope| format!(" of the scope {}", scope.name));
+        let label = format!("the mapper {name}{}", origin.unwrap_or_default());
+        if get_str(mapper, "protocolMapper") == "oidc-audience-mapper" {
+            self.add_audience(config, scope, &label);
+        } else if let Err(cause) = self.add_claims(mapper, scope, &label) {
+            let reason =
+                format!("tokens lack the claims of {label}, because {cause}; woadctl claim set can replace it");
+            return self.report(RowVerdict::Urgent, reason);
+        }
+        self.omissions.check_members("mapper settings", name, config);
+    }
+}
+
+/// Translates the mappers of a client and of the scopes that it keeps, and reports those that have no counterpart.
+pub(super) fn translate_all<'a>(
+    omissions: &mut Omissions,
+    client: &'a Value,
+    context: &MapperContext<'a>,
+) -> TranslatedMappers<'a> {
+    let mut translator =
+        MapperTranslator { context, omissions, claims: MergedClaims::default(), audiences: BTreeSet::new() };
+    for mapper in array_field(client, "protocolMappers") {
+        translator.add_mapper(mapper, None);
+    }
+    for scope in context.scopes.held.iter().filter(|scope| get_str(scope.definition, "protocol") != "saml") {
+        if !scope.is_default && RARELY_REQUESTED_SCOPES.contains(&scope.name) {
+            translator.report(RowVerdict::Altered, format!("without the claims of the optional scope {}", scope.name));
+            continue;
+        }
+        for mapper in array_field(scope.definition, "protocolMappers") {
+            translator.add_mapper(mapper, Some(scope));
+        }
+    }
+    TranslatedMappers { claims: translator.claims.into_definitions(), audiences: translator.audiences }
+}
