@@ -4,10 +4,16 @@ use std::net::SocketAddr;
 use std::path::Path;
 use std::time::Duration;
 
+use reqwest::header::RETRY_AFTER;
 use reqwest::{Certificate, Client, RequestBuilder, Url};
 
 use crate::error::CliError;
 use crate::input;
+use crate::output::print_note;
+
+const MAX_RETRIES: u32 = 5;
+/// The longest delay that a server may request.
+const MAX_RETRY_AFTER_SECONDS: u64 = 300;
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
 /// Maximum response size in bytes.
@@ -46,6 +52,28 @@ pub(crate) fn build_client(
 
 /// Sends a request and returns the response's status and body. `server_url` identifies the server in errors.
 pub(crate) async fn send(request: RequestBuilder, server_url: &Url) -> Result<(u16, Vec<u8>), CliError> {
+    exchange(request, server_url).await.map(|(status, _, body)| (status, body))
+}
+
+/// Like [`send`], but waits and repeats the request while the server is overloaded.
+pub(crate) async fn send_with_retries(
+    build_request: impl Fn() -> RequestBuilder,
+    server_url: &Url,
+) -> Result<(u16, Vec<u8>), CliError> {
+    for attempt in 0..MAX_RETRIES {
+        let (status, retry_after, body) = exchange(build_request(), server_url).await?;
+        let seconds = retry_after.unwrap_or(1 << attempt);
+        if !matches!(status, 429 | 503) || seconds > MAX_RETRY_AFTER_SECONDS {
+            return Ok((status, body));
+        }
+        print_note(&format!("{server_url} returned {status}; trying again in {seconds} s"));
+        tokio::time::sleep(Duration::from_secs(seconds)).await;
+    }
+    send(build_request(), server_url).await
+}
+
+/// Sends a request. Returns the status, the seconds of `Retry-After`, and the body.
+async fn exchange(request: RequestBuilder, server_url: &Url) -> Result<(u16, Option<u64>, Vec<u8>), CliError> {
     let unreachable_error = |error: reqwest::Error| {
         // The request's URL may contain a secret.
         let error = error.without_url();
@@ -63,5 +91,6 @@ pub(crate) async fn send(request: RequestBuilder, server_url: &Url) -> Result<(u
             return Err(CliError::Aborted(format!("the response from {server_url} is larger than 256 MiB")));
         }
     }
-    Ok((response.status().as_u16(), body))
+    let retry_after = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok()?.trim().parse().ok());
+    Ok((response.status().as_u16(), retry_after, body))
 }

@@ -1,19 +1,15 @@
 //! Estimates the emails that a realm's background jobs send because of an import.
 //!
-//! A dry run writes nothing that the jobs could examine, so this repeats their main conditions. It gives an upper bound.
+//! A dry run writes nothing that the jobs could examine, so this repeats their main conditions. For the new
+//! records, it gives an upper bound.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 use serde_json::Value;
-use woad_admin_api::import::{ImportRecord, ImportRecordKind, ImportedUser};
+use woad_admin_api::import::{ACCOUNT_NOTICE_MS, ImportRecord, ImportRecordKind, ImportedUser, MEMBERSHIP_NOTICE_MS};
 
 use crate::units::DAY_MS;
-
-/// The time before its end at which an account's expiry is announced.
-const ACCOUNT_NOTICE_MS: u64 = 14 * DAY_MS;
-/// The longest time before its end at which a membership's expiry is announced.
-const MEMBERSHIP_NOTICE_MS: u64 = 21 * DAY_MS;
 
 /// The number of emails with one subject.
 #[derive(Debug, PartialEq, Eq, Serialize)]

@@ -151,9 +151,9 @@ impl ImportReport {
         out += &render_columns(&["KIND", imported, "ALREADY PRESENT", "KEPT UNCHANGED", "NOT IMPORTED"], &counts);
         let emails = report_rows("emails", &["subject", "count"]);
         if !emails.is_empty() {
-            out.extend(["\n", &render_columns(&["EMAILS THAT FOLLOW", "UP TO"], &emails)]);
+            out.extend(["\n", &render_columns(&["EMAILS CAUSED BY NEW RECORDS", "UP TO"], &emails)]);
         } else if crate::table::is_true(report, "dry_run") {
-            out.push_str("\nNo emails would follow this import.\n");
+            out.push_str("\nThe records that would be imported cause no emails.\n");
         }
         out
     }

@@ -28,6 +28,12 @@ pub const EXISTING_PREFIX: &str = "here:";
 /// that services obtained by token exchange are not counted.
 pub const MAX_REFRESH_TOKENS: (usize, usize) = (100, 1_000);
 
+/// The maximum number of custom claims of one client.
+pub const MAX_CLAIMS_PER_CLIENT: usize = 32;
+/// The time before its end at which an account's expiry is announced, for estimating the emails after an import.
+pub const ACCOUNT_NOTICE_MS: u64 = 14 * 86_400_000;
+/// The longest time before its end at which a membership's expiry is announced.
+pub const MEMBERSHIP_NOTICE_MS: u64 = 21 * 86_400_000;
 /// The group that imported users join if they must add a second factor.
 pub const MFA_GROUP: &str = "imported-mfa-required";
 

@@ -6,6 +6,7 @@ use crate::column::{self, SheetColumn};
 use crate::date;
 use crate::error::RowError;
 use crate::header::{SheetHeader, is_damaged};
+use crate::status::StatusColumn;
 
 /// The leading characters that downloaded lists escape with an apostrophe: those that spreadsheets treat as the start
 /// of a formula, and the apostrophe itself.
@@ -56,7 +57,7 @@ fn parse_emails(cell: &str) -> Vec<String> {
 
 impl SheetUser {
     pub(crate) fn parse(header: &SheetHeader, row: &[String]) -> Result<Self, RowError> {
-        if row.iter().any(|cell| is_damaged(cell)) {
+        if header.columns.iter().filter_map(|(index, _)| row.get(*index)).any(|cell| is_damaged(cell)) {
             return Err(RowError::NotUtf8);
         }
         if row.iter().skip(header.headings.len()).any(|cell| !cell.is_empty()) {
@@ -82,7 +83,7 @@ impl SheetUser {
                 _ if *column == column::PASSWORD && cell.bytes().all(|byte| byte == b'*') => {}
                 SheetColumn::PasswordHashFunction => return Err(RowError::HashedPassword),
                 SheetColumn::MustChangePassword => {
-                    user.must_change_password = !["false", "no", "0"].iter().any(|off| cell.eq_ignore_ascii_case(off));
+                    user.must_change_password = StatusColumn::Active.parse_is_active(cell) != Some(false);
                 }
                 SheetColumn::Text(field) => drop(user.fields.insert((*field).to_owned(), cell.into())),
                 SheetColumn::Nested(object, field) => {

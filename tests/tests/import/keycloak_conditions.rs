@@ -42,7 +42,6 @@ async fn password_alone_does_not_open_a_client_whose_flow_asked_for_more() -> Re
     let report = fixture.import("keycloak --export export").await?;
     for parts in [
         ["clients, books", "deny-access-authenticator"],
-        ["clients, books", "fullScopeAllowed"],
         ["clients, wiki", "mapper archive of the scope data"],
         ["users, kai", "VERIFY_EMAIL"],
         ["realm", "verifyEmail"],
@@ -129,18 +128,27 @@ async fn required_second_factor_and_role_condition_become_rules() -> Result<()> 
         ["member", "outsider", "enrolling"].map(|name| user_with_password(name, PASSWORD));
     member["clientRoles"] = json!({ "wiki": ["reader"] });
     enrolling["requiredActions"] = json!(["CONFIGURE_TOTP"]);
-    let realm = json!({
+    let mut realm = json!({
         "realm": "x", "authenticationFlows": [gate, deny], "roles": { "client": { "wiki": [{ "name": "reader" }] } },
         "authenticatorConfig": [{ "alias": "no role", "config": { "condUserRole": "wiki.reader", "negate": "true" } }],
         "clients": [{
             "clientId": "wiki", "secret": SECRET, "redirectUris": [REDIRECT_URI],
             "authenticationFlowBindingOverrides": { "browser": "id-gate" },
+        }, {
+            "clientId": "reader", "secret": SECRET, "redirectUris": [REDIRECT_URI],
+            "protocolMappers": [{
+                "protocolMapper": "oidc-audience-mapper",
+                "config": { "included.client.audience": "wiki", "access.token.claim": "true" },
+            }],
         }],
         "users": [member, outsider, enrolling],
     });
     fixture.write_file("realm.json", realm.to_string())?;
     let report = fixture.import("keycloak --export realm.json").await?;
-    report.assert_only_lines("see to this", &["issuer"])?;
+    report.assert_only_lines(
+        "see to this",
+        &["issuer", "clients, reader: gets tokens for the audience wiki only with a role"],
+    )?;
     let wiki = TestApplication::from_client(client("wiki", SECRET), REDIRECT_URI, ClientType::Confidential);
     for name in ["member", "outsider"] {
         let mut browser = fixture.browser();
@@ -150,6 +158,10 @@ async fn required_second_factor_and_role_condition_become_rules() -> Result<()> 
     assert!(fixture.can_sign_in("outsider", PASSWORD).await? && !fixture.can_sign_in("enrolling", PASSWORD).await?);
     assert_eq!(fixture.list_group_names("enrolling").await?, "imported-mfa-required");
     fixture.import("keycloak --export realm.json").await?.assert_only_lines("kept", &[])?;
+    realm["users"][1]["requiredActions"] = json!(["CONFIGURE_TOTP"]);
+    fixture.write_file("realm.json", realm.to_string())?;
+    let report = fixture.import("keycloak --export realm.json").await?;
+    report.assert_line("see to this", &["outsider", "without the second factor"])?;
     fixture.cluster.finish().await
 }
 
@@ -163,7 +175,7 @@ async fn weak_password_and_invalid_group_attribute_cost_neither_password_nor_gro
     let report = fixture.import("keycloak --export realm.json").await?;
     assert!(fixture.can_sign_in("kai", "kai").await?);
     assert_eq!(fixture.list_group_names("kai").await?, "desk desk/night");
-    report.assert_line("altered", &["kai", "keeps their password, although"])?;
+    report.assert_line("altered", &["kai", "has a weak password, which is kept"])?;
     report.assert_line("altered", &["/desk", "without the attribute floor plan"])?;
 
     // A list sets new passwords, so the realm's policy applies.

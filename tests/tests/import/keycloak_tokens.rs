@@ -52,7 +52,7 @@ fn realm() -> Value {
     let app = |id: &str| {
         json!({
             "clientId": id, "secret": SECRET, "standardFlowEnabled": false, "directAccessGrantsEnabled": true,
-            "serviceAccountsEnabled": true, "defaultClientScopes": ["profile", "email", "web-origins", "shelf"],
+            "serviceAccountsEnabled": true, "defaultClientScopes": ["profile", "email", "roles", "shelf"],
             "optionalClientScopes": ["offline_access", "archive"],
         })
     };
@@ -153,7 +153,9 @@ async fn mapped_roles_reach_only_own_audiences_and_only_the_roles_in_scope() -> 
     {
         let token = sign_in(&fixture, "kiosk", &[("audience", audience)]).await?.access_token;
         let introspection = fixture.endpoint().introspect(&client("kiosk", SECRET), &token).await?.json()?;
-        assert_eq!([&decode_jwt_part(&token, 1)?["roles"], &introspection["roles"]], [&roles; 2], "{audience}");
+        for claims in [decode_jwt_part(&token, 1)?, introspection] {
+            assert_claims(&claims, &json!({ "roles": roles, "realm_access": { "roles": ["lender"] } }));
+        }
     }
     let set_roles = "claim set main roles --client probe --type list --expression roles --destination access-token";
     assert!(fixture.woadctl(set_roles).await?.stderr.contains("other services trust the claim"));
@@ -162,5 +164,44 @@ async fn mapped_roles_reach_only_own_audiences_and_only_the_roles_in_scope() -> 
     fixture.call("PATCH", "/clients/kiosk", &json!({ "keycloak_claims": false, "scope": "kc profile shelf" })).await?;
     let token = sign_in(&fixture, "kiosk", &[]).await?.access_token;
     assert_claims(&decode_jwt_part(&token, 1)?, &json!({ "roles": ["staff", "staff/desk"], "azp": null }));
+    fixture.cluster.finish().await
+}
+
+#[tokio::test]
+async fn standard_claims_are_withheld_where_keycloak_did_not_release_them() -> Result<()> {
+    let fixture = Fixture::new(1).await?;
+    let mut realm = realm();
+    let mut email = mapper("usermodel-property", "email", json!({ "user.attribute": "email" }));
+    email["config"]["access.token.claim"] = "false".into();
+    let flat_roles = realm["clientScopes"][0]["protocolMappers"][1].clone();
+    realm["clientScopes"] =
+        json!([{ "name": "email", "attributes": { "include.in.token.scope": "false" }, "protocolMappers": [email] }]);
+    realm["clients"][0]["defaultClientScopes"] = json!(["email", "attr"]);
+    realm["clients"][0]["optionalClientScopes"] = json!(["roles"]);
+    realm["clients"][0]["protocolMappers"] = json!([flat_roles, audience_mapper("two words")]);
+    realm["clients"][1]["defaultClientScopes"] = json!([]);
+    fixture.write_file("realm.json", realm.to_string())?;
+    let report = fixture.import("keycloak --export realm.json").await?;
+    report.assert_line("see to this", &["portal", "the scope attr also releases attr"])?;
+    report.assert_line("see to this", &["portal", "lack the audience of the mapper two words"])?;
+    let no_roles = json!({ "realm_access": null, "resource_access": null });
+    let tokens = sign_in(&fixture, "portal", &[("scope", "openid")]).await?;
+    let access_token = decode_jwt_part(&tokens.access_token, 1)?;
+    assert_claims(
+        &access_token,
+        &json!({ "aud": "portal", "roles": ["buyer", "lender"], "email": null, "attr": null }),
+    );
+    assert_claims(&access_token, &no_roles);
+    assert_claims(&decode_jwt_part(&tokens.id_token, 1)?, &json!({ "email": "kai@lab.example", "realm_access": null }));
+    assert_claims(&decode_jwt_part(&sign_in(&fixture, "kiosk", &[]).await?.access_token, 1)?, &no_roles);
+
+    // A custom claim cannot add a role.
+    let forged =
+        json!({ "expression": "{'roles': ['buyer', 'root']}", "type": "object", "destinations": ["access_token"] });
+    fixture.call("PUT", "/clients/portal/claims/realm_access", &forged).await?;
+    fixture.call("PATCH", "/clients/portal", &json!({ "default_audiences": [] })).await?;
+    let token = sign_in(&fixture, "portal", &[("scope", "roles")]).await?.access_token;
+    let expected = json!({ "realm_access": { "roles": ["buyer"] }, "resource_access": { "portal": { "roles": ["viewer"] } }, "roles": null });
+    assert_claims(&decode_jwt_part(&token, 1)?, &expected);
     fixture.cluster.finish().await
 }

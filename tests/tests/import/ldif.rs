@@ -52,3 +52,25 @@ async fn everything_in_a_search_is_imported_or_reported() -> Result<()> {
     assert_eq!(fixture.list_group_names("kai").await?, "optics");
     fixture.cluster.finish().await
 }
+
+#[tokio::test]
+async fn markers_do_not_become_passwords_and_rejected_entries_pass_nothing_on() -> Result<()> {
+    let fixture = Fixture::new(1).await?;
+    let bare_hash = "$6$salt$not-the-hash-of-anything";
+    let entry = |dn: &str, uid: &str, rest: &str| format!("dn: {dn}\nuid: {uid}\nsn: Wood\n{rest}");
+    let text = [
+        entry("uid=kai", "kai", "userPassword: x\n\n"),
+        entry("uid=kai,ou=other", "kai", "\n"),
+        entry("uid=zoe", "zoe", &format!("userPassword: {bare_hash}\n\n")),
+        entry("uid=ann", "ann", " \n"),
+        entry("uid=bob", "bob", "\n"),
+        "dn: cn=admins\ncn: admins\nmember: uid=kai,ou=other\n".to_owned(),
+    ];
+    fixture.write_file("users.ldif", text.concat())?;
+    let report = fixture.import("file users.ldif").await?;
+    assert_eq!([fixture.list_user_names().await?, fixture.list_group_names("kai").await?], ["kai zoe", ""]);
+    assert!(!fixture.can_sign_in("kai", "x").await? && !fixture.can_sign_in("zoe", bare_hash).await?);
+    report.assert_line("not carried", &["uid=ann", "runs into the next entry"])?;
+    report.assert_line("not carried", &["admins: uid=kai,ou=other", "was not imported"])?;
+    fixture.cluster.finish().await
+}

@@ -59,7 +59,7 @@ struct ImportOptions {
     /// Write nothing, and report what would happen.
     #[arg(long)]
     dry_run: bool,
-    /// Hold the realm's reminders and notices until you release them with `realm update --hold-emails false`.
+    /// Hold the realm's reminders and notices until you release them with `realm update REALM --hold-emails false`.
     #[arg(long)]
     hold_emails: bool,
     /// Number of concurrent requests.
@@ -100,7 +100,9 @@ fn print_email_note(options: &ImportOptions, report: &ImportReport, is_already_h
     if is_already_held || (options.hold_emails && !options.dry_run) {
         print_note(&format!("emails are on hold; to send them: woadctl realm update {realm} --hold-emails false"));
     } else if options.dry_run && !options.hold_emails && !report.emails.to_counts().is_empty() {
-        print_note("the emails would be sent within minutes of the import, unless you pass --hold-emails");
+        print_note(
+            "the emails would be sent within a day of the import, most of them at once, unless you pass --hold-emails",
+        );
     }
 }
 

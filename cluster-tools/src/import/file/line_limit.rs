@@ -26,7 +26,10 @@ impl<R: Read> Read for LineLimitReader<R> {
             self.line_number += usize::from(*byte == b'\n');
             self.line_bytes = if matches!(byte, b'\n' | b'\r') { 0 } else { self.line_bytes + 1 };
             if self.line_bytes > MAX_LINE_BYTES {
-                return Err(io::Error::other(format!("line {} is longer than 16 MiB", self.line_number)));
+                return Err(io::Error::other(format!(
+                    "line {} is longer than 16 MiB; the limit in CSV is 1 MiB",
+                    self.line_number
+                )));
             }
         }
         Ok(length)

@@ -17,6 +17,9 @@ const NUMBER_RUN: u64 = 0x00BD;
 /// The other records that begin with the row and column of a cell that has content.
 const OTHER_CELLS: [u64; 6] = [0x0006, 0x00D6, 0x0203, 0x0204, 0x0205, 0x027E];
 
+/// The size of a whole sheet in this format.
+const MAX_SHEET_CELLS: u64 = 65_536 * 256;
+
 /// Reads a little-endian number. Missing bytes count as zero.
 fn read_number(data: &[u8], offset: usize, length: usize) -> u64 {
     data.iter().skip(offset).take(length).rev().fold(0, |number, byte| number << 8 | u64::from(*byte))
@@ -74,19 +77,28 @@ fn measure_strings<'a>(first: &'a [u8], mut continuations: impl Iterator<Item = 
     }
 }
 
+/// Returns the area that a dimensions record declares. It includes cells that only have a format, for which the parser
+/// reserves memory without using it. Before Excel 97, the record's two row numbers have two bytes instead of four.
+fn count_declared_cells(data: &[u8]) -> u64 {
+    let row_bytes = if data.len() < 14 { 2 } else { 4 };
+    let (row_end, column_end) = (read_number(data, row_bytes, row_bytes), read_number(data, 2 * row_bytes + 2, 2));
+    row_end * column_end
+}
+
 fn measure_sheet(sheet: &[u8], strings: &[u64], size: &mut WorkbookSize) -> Result<(), WorkbookError> {
     let (mut rows, mut columns, mut records, mut allocated) = (0, 0, 0, 0);
     for (kind, data) in iter_records(sheet) {
-        let number = |offset, length| read_number(data, offset, length);
+        let (row, column) = (read_number(data, 0, 2), read_number(data, 2, 2));
         let (row_end, column_end) = match kind {
-            DIMENSIONS if data.len() < 14 => (number(2, 2), number(6, 2)),
-            DIMENSIONS => (number(4, 4), number(10, 2)),
-            NUMBER_RUN => (number(0, 2) + 1, number(data.len().saturating_sub(2), 2) + 1),
-            _ if kind == SHARED_STRING_CELL || OTHER_CELLS.contains(&kind) => (number(0, 2) + 1, number(2, 2) + 1),
+            DIMENSIONS if count_declared_cells(data) > MAX_SHEET_CELLS => return Err(WorkbookError::TooManyCells),
+            // The record ends with its last column.
+            NUMBER_RUN => (row + 1, read_number(data, data.len().saturating_sub(2), 2) + 1),
+            _ if kind == SHARED_STRING_CELL || OTHER_CELLS.contains(&kind) => (row + 1, column + 1),
             _ => (0, 0),
         };
         (rows, columns, records) = (row_end.max(rows), column_end.max(columns), records + 1);
-        let shared = strings.get(to_usize(number(6, 4))).filter(|_| kind == SHARED_STRING_CELL);
+        let string_index = to_usize(read_number(data, 6, 4));
+        let shared = strings.get(string_index).filter(|_| kind == SHARED_STRING_CELL);
         let cells: u64 = (rows * columns).max(records);
         size.add(cells - allocated, shared.copied().unwrap_or(data.len() as u64))?;
         allocated = cells;

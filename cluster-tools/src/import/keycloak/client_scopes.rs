@@ -8,8 +8,10 @@ use super::{array_field, get_bool, get_field, get_str, get_strs, roles};
 const PRIVILEGED_PREFIXES: [&str; 5] = ["iam:", "scim", "registration", "voms:", "proxy:"];
 /// The built-in scopes that only hold mappers, and that Keycloak does not list in tokens.
 const UNLISTED_SCOPES: [&str; 6] = ["roles", "web-origins", "acr", "basic", "service_account", "role_list"];
+/// The scopes that have an effect in Woad only if a token lists them.
+const STANDARD_SCOPES: [&str; 5] = ["profile", "email", "address", "phone", "offline_access"];
 /// The scopes of a client if neither it nor its realm lists any.
-const BUILT_IN_DEFAULTS: [&str; 2] = ["profile", "email"];
+const BUILT_IN_DEFAULTS: [&str; 3] = ["profile", "email", "roles"];
 const BUILT_IN_OPTIONS: [&str; 3] = ["address", "phone", "offline_access"];
 
 /// A scope that is assigned to a client.
@@ -20,12 +22,19 @@ pub(super) struct AssignedScope<'a> {
     pub(super) is_default: bool,
 }
 
-impl AssignedScope<'_> {
+impl<'a> AssignedScope<'a> {
+    /// Returns the scope that a token must list for this scope's mappers to apply, if there is one.
+    pub(super) fn to_condition(&self) -> Option<&'a str> {
+        (!self.is_implicit()).then_some(self.name)
+    }
+
     /// Returns whether the scope applies to every token without being listed in it.
-    pub(super) fn is_implicit(&self) -> bool {
+    fn is_implicit(&self) -> bool {
         let is_listed = get_bool(get_field(self.definition, "attributes"), "include.in.token.scope");
         let is_saml = get_str(self.definition, "protocol") == "saml";
-        self.is_default && (is_saml || !is_listed.unwrap_or(!UNLISTED_SCOPES.contains(&self.name)))
+        self.is_default
+            && !STANDARD_SCOPES.contains(&self.name)
+            && (is_saml || !is_listed.unwrap_or(!UNLISTED_SCOPES.contains(&self.name)))
     }
 
     /// Returns whether the scope grants nothing by itself, because it only puts the user's own roles in tokens.
@@ -45,7 +54,7 @@ pub(super) struct ClientScopes<'a> {
     /// The scopes that are dropped because they grant privileges in Woad.
     pub(super) privileged: Vec<&'a str>,
     /// The scopes that are dropped because Keycloak grants them only to the holders of certain roles.
-    pub(super) limited: Vec<&'a str>,
+    pub(super) role_restricted: Vec<&'a str>,
 }
 
 impl<'a> ClientScopes<'a> {
@@ -70,7 +79,7 @@ impl<'a> ClientScopes<'a> {
             if PRIVILEGED_PREFIXES.iter().any(|prefix| name.starts_with(prefix)) {
                 scopes.privileged.push(name);
             } else if roles::is_scope_limited_to_roles(realm, name) && !scope.only_lists_roles() {
-                scopes.limited.push(name);
+                scopes.role_restricted.push(name);
             } else {
                 scopes.held.push(scope);
             }

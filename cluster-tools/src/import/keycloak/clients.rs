@@ -9,10 +9,11 @@ use super::super::plan::prune_empty;
 use super::super::{ImportPlan, RowVerdict};
 use super::client_tokens::{self, RealmContext};
 use super::export::RealmExport;
-use super::flows::{BROWSER, DIRECT_GRANT, FlowEffect};
 use super::inventory::Omissions;
 use super::mappers::AttributeUsage;
-use super::{array_field, get_bool, get_field, get_str, get_strs, get_u64, is_enabled, is_set, unmasked_secret};
+use super::{
+    array_field, flows, get_bool, get_field, get_str, get_strs, get_u64, is_enabled, is_set, roles, unmasked_secret,
+};
 
 /// Keycloak's built-in clients.
 pub(super) const BUILT_IN_CLIENTS: [&str; 6] =
@@ -85,16 +86,6 @@ fn map_fields(client: &Value, realm: &Value) -> Result<Value, &'static str> {
     }))
 }
 
-/// Evaluates the flows through which a client signs users in.
-fn evaluate_flows(client: &Value, realm: &Value) -> Vec<FlowEffect> {
-    let uses_browser = get_bool(client, "standardFlowEnabled") != Some(false)
-        || is_set(client, "implicitFlowEnabled")
-        || is_set(get_field(client, "attributes"), "oauth2.device.authorization.grant.enabled");
-    let bindings = [(&BROWSER, uses_browser), (&DIRECT_GRANT, is_set(client, "directAccessGrantsEnabled"))];
-    let used = bindings.into_iter().filter(|(_, is_used)| *is_used && !is_set(client, "bearerOnly"));
-    used.map(|(binding, _)| FlowEffect::evaluate(realm, client, binding)).collect()
-}
-
 pub(super) fn add_to_plan(plan: &mut ImportPlan, omissions: &mut Omissions, export: &RealmExport, realm_id: &str) {
     let realm = &export.realm;
     let disabled_users = export.users.iter().flat_map(|(_, users)| users).filter(|user| !is_enabled(user));
@@ -104,7 +95,12 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, omissions: &mut Omissions, expo
         .iter()
         .partition(|client| BUILT_IN_CLIENTS.contains(&get_str(client, "clientId")));
     plan.skip_rows("clients", built_in.len(), "Keycloak's built-in clients");
-    let context = RealmContext { realm, attributes: AttributeUsage::collect(export), target_id: realm_id };
+    let context = RealmContext {
+        realm,
+        attributes: AttributeUsage::collect(export),
+        clients_with_roles: roles::list_clients_with_roles(export),
+        target_id: realm_id,
+    };
     for client in custom {
         let id = get_str(client, "clientId");
         if let Err(reason) = add_client(plan, omissions, client, &context, disabled_accounts.contains(&id)) {
@@ -122,7 +118,7 @@ fn add_flow_conditions(
     context: &RealmContext<'_>,
 ) -> bool {
     let id = get_str(client, "clientId");
-    let flows = evaluate_flows(client, context.realm);
+    let flows = flows::evaluate_for_client(client, context.realm);
     if flows.iter().any(|flow| flow.requires_mfa) {
         fields.insert("require_second_factor".to_owned(), true.into());
         if is_set(client, "directAccessGrantsEnabled") {
@@ -135,6 +131,10 @@ fn add_flow_conditions(
     if required_roles.len() == 1 {
         fields.insert("restrict_access".to_owned(), true.into());
         fields.insert("access_roles".to_owned(), json!(required_roles));
+        if flows.iter().any(|flow| flow.required_roles.is_empty()) {
+            let reason = "requires its role in all grants, although only one of its flows did";
+            plan.report_row(RowVerdict::Urgent, ("clients", id), reason);
+        }
     } else if !required_roles.is_empty() {
         restriction = restriction.or(Some("requires several roles at once"));
     }

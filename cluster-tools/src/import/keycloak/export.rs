@@ -23,6 +23,19 @@ pub(super) struct RealmExport {
     pub(super) federated_count: usize,
 }
 
+impl RealmExport {
+    /// Lists the realm's groups at all levels.
+    pub(super) fn list_groups(&self) -> Vec<&Value> {
+        let mut groups = Vec::new();
+        let mut pending: Vec<&Value> = array_field(&self.realm, "groups").iter().collect();
+        while let Some(group) = pending.pop() {
+            pending.extend(array_field(group, "subGroups"));
+            groups.push(group);
+        }
+        groups
+    }
+}
+
 fn read_json(path: &Path) -> Result<Value, CliError> {
     let file_error = |source| CliError::File { path: path.to_owned(), source };
     let bytes = File::open(path).and_then(|file| woad_text_file::read(file, MAX_FILE_BYTES)).map_err(file_error)?;

@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 
-use super::{array_field, get_field, get_str, is_set, roles};
+use super::{array_field, get_bool, get_field, get_str, is_set, roles};
 
 const PASSWORD_STEPS: [&str; 3] =
     ["auth-username-password-form", "auth-password-form", "direct-grant-validate-password"];
@@ -34,7 +34,7 @@ pub(super) struct FlowBinding {
 
 pub(super) const BROWSER: FlowBinding =
     FlowBinding { realm_member: "browserFlow", default_alias: "browser", client_member: "browser" };
-pub(super) const DIRECT_GRANT: FlowBinding =
+const DIRECT_GRANT: FlowBinding =
     FlowBinding { realm_member: "directGrantFlow", default_alias: "direct grant", client_member: "direct_grant" };
 
 /// The effect of a flow, compared with a sign-in at Woad.
@@ -135,6 +135,16 @@ impl FlowEffect {
             }
         }
     }
+}
+
+/// Evaluates the flows through which a client signs users in.
+pub(super) fn evaluate_for_client(client: &Value, realm: &Value) -> Vec<FlowEffect> {
+    let uses_browser = get_bool(client, "standardFlowEnabled") != Some(false)
+        || is_set(client, "implicitFlowEnabled")
+        || is_set(get_field(client, "attributes"), "oauth2.device.authorization.grant.enabled");
+    let bindings = [(&BROWSER, uses_browser), (&DIRECT_GRANT, is_set(client, "directAccessGrantsEnabled"))];
+    let used = bindings.into_iter().filter(|(_, is_used)| *is_used && !is_set(client, "bearerOnly"));
+    used.map(|(binding, _)| FlowEffect::evaluate(realm, client, binding)).collect()
 }
 
 #[cfg(test)]

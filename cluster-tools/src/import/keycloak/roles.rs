@@ -2,12 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use serde_json::Value;
+use serde_json::{Map, Value};
 use woad_admin_api::import::ImportRecordKind;
 
 use super::super::plan::RowRef;
 use super::super::{ImportPlan, RowVerdict};
 use super::clients::BUILT_IN_CLIENTS;
+use super::export::RealmExport;
 use super::inventory::Omissions;
 use super::{array_field, get_field, get_str, get_strs};
 
@@ -56,22 +57,22 @@ pub(super) fn is_scope_limited_to_roles(realm: &Value, scope: &str) -> bool {
     mappings.any(|mapping| get_str(mapping, "clientScope") == scope && get_strs(mapping, "roles") != ["offline_access"])
 }
 
-/// Lists the realm's own roles, which Woad puts in the tokens of every client.
-pub(super) fn list_realm_roles(realm: &Value) -> impl Iterator<Item = &str> {
-    let names = array_field(get_field(realm, "roles"), "realm").iter().map(|role| get_str(role, "name"));
-    names.filter(|name| !BUILT_IN_ROLES.contains(name) && !name.starts_with(DEFAULT_ROLE_PREFIX))
-}
-
 /// Lists the roles that a client defines.
 pub(super) fn list_client_roles<'a>(realm: &'a Value, client: &str) -> impl Iterator<Item = &'a str> + use<'a> {
     array_field(get_field(get_field(realm, "roles"), "client"), client).iter().map(|role| get_str(role, "name"))
 }
 
-/// Lists the clients that define roles of their own.
-pub(super) fn list_clients_with_roles(realm: &Value) -> impl Iterator<Item = &str> {
-    let clients = get_field(get_field(realm, "roles"), "client").as_object().into_iter().flatten();
-    let ids = clients.map(|(id, _)| id.as_str());
-    ids.filter(|id| list_client_roles(realm, id).any(|role| map_role_name(id, role).is_some()))
+/// Lists the clients that have roles of their own. A file may assign a role without defining it.
+pub(super) fn list_clients_with_roles(export: &RealmExport) -> BTreeSet<&str> {
+    let realm = &export.realm;
+    let defined = get_field(get_field(realm, "roles"), "client").as_object().into_iter().flatten();
+    let defined = defined.flat_map(|(id, _)| list_client_roles(realm, id).map(move |role| (id, role)));
+    let holders = export.users.iter().flat_map(|(_, users)| users).chain(export.list_groups());
+    let assigned = holders.map(|holder| get_field(holder, "clientRoles")).flat_map(|by_client| {
+        let ids = by_client.as_object().into_iter().flat_map(Map::keys);
+        ids.flat_map(move |id| get_strs(by_client, id).into_iter().map(move |role| (id, role)))
+    });
+    defined.chain(assigned).filter(|(id, role)| map_role_name(id, role).is_some()).map(|(id, _)| id.as_str()).collect()
 }
 
 /// Lists the realm roles that a client without `fullScopeAllowed` may see: those that are mapped to it or to one of

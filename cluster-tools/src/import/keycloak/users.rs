@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use base64::Engine as _;
 use base64::prelude::{BASE64_STANDARD, BASE64_STANDARD_NO_PAD};
 use serde_json::{Value, json};
-use woad_admin_api::import::{ImportRecordKind, ImportedPasskey, ImportedUser, MFA_GROUP};
+use woad_admin_api::import::{ImportRecordKind, ImportedPasskey, ImportedUser};
 use woad_admin_api::user::{LinkedAccount, ProviderProtocol};
 
 use super::super::plan::{RowRef, encode_base64, non_empty_secret, parse_typed};
@@ -227,16 +227,12 @@ fn add_user(
 }
 
 fn report_required_actions(omissions: &mut Omissions, user: &Value) {
-    for action in get_strs(user, "requiredActions").into_iter().filter(|action| *action != PASSWORD_ACTION) {
-        let lost = format!("can sign in without the required action {action}");
-        let (verdict, reason) = if FACTOR_ACTIONS.contains(&action) {
-            (RowVerdict::Altered, format!("in place of {action}, the group {MFA_GROUP} requires a second factor"))
-        } else if action.eq_ignore_ascii_case("TERMS_AND_CONDITIONS") {
-            (RowVerdict::Urgent, format!("{lost}: create an acceptable use policy with woadctl aup create"))
-        } else {
-            (RowVerdict::Urgent, lost)
-        };
-        omissions.add(verdict, "users", get_str(user, "username"), reason);
+    let is_lost = |action: &&str| *action != PASSWORD_ACTION && !FACTOR_ACTIONS.contains(action);
+    for action in get_strs(user, "requiredActions").into_iter().filter(is_lost) {
+        let is_aup = action.eq_ignore_ascii_case("TERMS_AND_CONDITIONS");
+        let remedy = if is_aup { ": create an acceptable use policy with woadctl aup create" } else { "" };
+        let reason = format!("can sign in without the required action {action}{remedy}");
+        omissions.add(RowVerdict::Urgent, "users", get_str(user, "username"), reason);
     }
 }
 

@@ -5,15 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
-use super::{ENTERPRISE_SCHEMA, INDIGO_GROUP_SCHEMA, INDIGO_SCHEMA};
+use super::{ENTERPRISE_SCHEMA, INDIGO_GROUP_SCHEMA, INDIGO_SCHEMA, get_str};
 use crate::import::ImportPlan;
 use crate::import::plan::prune_empty;
-use crate::units::pluralise;
 
 const MULTI_VALUED: &str = "value type primary display";
 const REFERENCE: &str = "value type display displayName $ref";
 
-/// The attributes that are imported or derived from others, by the name of their resource type or parent attribute.
+/// The attributes that are imported, reported elsewhere, or only describe others, by the name of their resource type or parent attribute.
 const KNOWN_ATTRIBUTES: [(&str, &str); 21] = [
     (
         "Users",
@@ -34,9 +33,10 @@ const KNOWN_ATTRIBUTES: [(&str, &str); 21] = [
     (ENTERPRISE_SCHEMA, "employeeNumber costCenter organization division department manager"),
     (
         INDIGO_SCHEMA,
-        "endTime affiliation serviceAccount attributes labels aupSignatureTime certificates sshKeys oidcIds samlIds",
+        "endTime affiliation serviceAccount attributes labels aupSignatureTime certificates sshKeys oidcIds samlIds \
+         authorities",
     ),
-    (INDIGO_GROUP_SCHEMA, "description parentGroup"),
+    (INDIGO_GROUP_SCHEMA, "description parentGroup labels"),
     ("attributes", "name value"),
     ("labels", "prefix name value"),
     (
@@ -49,7 +49,35 @@ const KNOWN_ATTRIBUTES: [(&str, &str); 21] = [
     ("samlIds", "idpId attributeId userId"),
 ];
 
-/// Adds the paths of the unknown attributes within a value. `parent` is the name of the value itself.
+/// The known attributes that are one object. The others that have sub-attributes are lists of objects.
+const OBJECTS: [&str; 5] = ["name", "manager", ENTERPRISE_SCHEMA, INDIGO_SCHEMA, INDIGO_GROUP_SCHEMA];
+/// The maximum number of resources that a report line names.
+const MAX_LISTED_RESOURCES: usize = 10;
+
+/// Returns whether a known attribute has a type that the importer reads.
+fn is_readable(parent: &str, name: &str, value: &Value) -> bool {
+    match name {
+        "schemas"
+        | "meta"
+        | "parentGroup"
+        | "authorities"
+        | "created"
+        | "lastModified"
+        | "hasProxyCertificate"
+        | "proxyExpirationTime" => true,
+        "active" | "primary" | "serviceAccount" => {
+            value.is_boolean() || value.as_str().is_some_and(|text| text.to_lowercase().parse::<bool>().is_ok())
+        }
+        "name" if parent != "Users" => value.is_string(),
+        _ if OBJECTS.contains(&name) => value.is_object(),
+        _ if KNOWN_ATTRIBUTES.iter().any(|(known, _)| *known == name) => {
+            value.as_array().is_some_and(|entries| entries.iter().all(Value::is_object))
+        }
+        _ => value.is_string(),
+    }
+}
+
+/// Adds the paths of the unknown and unreadable attributes within a value. `parent` is the name of the value itself.
 fn collect_unknown(value: &Value, parent: &str, path: &str, unknown: &mut BTreeSet<String>) {
     let Some((_, known)) = KNOWN_ATTRIBUTES.iter().find(|(name, _)| *name == parent) else { return };
     let schemas: &[&str] = match parent {
@@ -60,24 +88,31 @@ fn collect_unknown(value: &Value, parent: &str, path: &str, unknown: &mut BTreeS
     let objects = value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice).iter();
     for (name, value) in objects.filter_map(Value::as_object).flatten() {
         match known.split(' ').chain(schemas.iter().copied()).find(|known| known.eq_ignore_ascii_case(name)) {
-            Some(known) => collect_unknown(value, known, &format!("{path}{known}."), unknown),
-            None => unknown.extend(prune_empty(&mut value.clone()).then(|| format!("{path}{name}"))),
+            Some(known) if is_readable(parent, known, value) => {
+                collect_unknown(value, known, &format!("{path}{known}."), unknown);
+            }
+            _ if !prune_empty(&mut value.clone()) => {}
+            Some(known) => drop(unknown.insert(format!("{path}{known}, which has an unexpected type"))),
+            None => drop(unknown.insert(format!("{path}{name}"))),
         }
     }
 }
 
 /// Reports the unknown attributes of the resources of one type, without their values.
 pub(super) fn report(plan: &mut ImportPlan, resource_type: &str, resources: &[Value]) {
-    let mut counts: BTreeMap<String, usize> = BTreeMap::new();
+    let name_attribute = if resource_type == "Users" { "userName" } else { "displayName" };
+    let mut holders: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     for resource in resources {
         let mut unknown = BTreeSet::new();
         collect_unknown(resource, resource_type, "", &mut unknown);
         for path in unknown {
-            *counts.entry(path).or_default() += 1;
+            holders.entry(path).or_default().push(get_str(resource, name_attribute));
         }
     }
-    for (path, count) in counts {
-        plan.reject((resource_type, &pluralise(count, "resource")), format!("the attribute {path}"));
+    for (path, mut names) in holders {
+        let more = names.split_off(names.len().min(MAX_LISTED_RESOURCES)).len();
+        let label = if more == 0 { names.join(", ") } else { format!("{} and {more} more", names.join(", ")) };
+        plan.reject((resource_type, &label), format!("the attribute {path}"));
     }
 }
 
@@ -88,6 +123,19 @@ mod tests {
 
     use super::*;
     use crate::import::ImportReport;
+
+    #[test]
+    fn known_attribute_of_another_type_is_reported() {
+        let user = json!({
+            "userName": "kai", "active": 1, "roles": ["admin"], "name": "Kai", "title": null,
+            INDIGO_SCHEMA: { "endTime": 5, "labels": [{ "name": "a" }] },
+        });
+        let mut unknown = BTreeSet::new();
+        collect_unknown(&user, "Users", "", &mut unknown);
+        let names: Vec<_> =
+            unknown.iter().filter_map(|line| line.strip_suffix(", which has an unexpected type")).collect();
+        assert_eq!((names, unknown.len()), (vec!["active", "name", "roles", &format!("{INDIGO_SCHEMA}.endTime")], 4));
+    }
 
     proptest! {
         #[test]

@@ -1,28 +1,29 @@
 //! Imports users and groups from a running SCIM server, page by page. SCIM never returns passwords.
 
+mod fetch;
 mod inventory;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use clap::Args;
-use reqwest::{Client, Url};
+use reqwest::Url;
 use serde_json::{Value, json};
 use woad_admin_api::import::{ImportRecordKind, ImportedGroup, ImportedUser};
 use woad_admin_api::user::{Certificate, LinkedAccount, ProviderProtocol, SshKey};
 
-use super::plan::{RowRef, is_uuid};
+use super::plan::{RowRef, is_uuid, parse_typed};
 use super::{ImportPlan, RowVerdict};
 use crate::error::CliError;
 use crate::external_http;
-use crate::import::records::Progress;
 use crate::input;
-use crate::output::print_note;
 use crate::units::pluralise;
+use fetch::fetch_all;
 
 const ENTERPRISE_SCHEMA: &str = "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User";
 const INDIGO_SCHEMA: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
 const INDIGO_GROUP_SCHEMA: &str = "urn:indigo-dc:scim:schemas:IndigoGroup";
+const LABEL_FIELDS: [(&str, &str); 3] = [("prefix", "prefix"), ("name", "name"), ("value", "value")];
 
 #[derive(Args)]
 pub(crate) struct ImportScimArgs {
@@ -64,55 +65,8 @@ fn get_bool(object: &Value, name: &str) -> Option<bool> {
 fn get_timestamp_ms(object: &Value, name: &str) -> Option<u64> {
     let to_millis = |timestamp: jiff::Timestamp| u64::try_from(timestamp.as_millisecond()).ok();
     // An invalid time is treated as one in the past.
-    Some(get_str(object, name))
-        .filter(|text| !text.is_empty())
-        .map(|text| text.parse().ok().and_then(to_millis).unwrap_or(1).max(1))
-}
-
-/// Fetches all resources of a type. Fails if the server returns fewer than it counts, because users would otherwise be
-/// omitted silently.
-async fn fetch_all(
-    client: &Client,
-    args: &ImportScimArgs,
-    token: &str,
-    kind: &'static str,
-) -> Result<Vec<Value>, CliError> {
-    let mut resources = Vec::new();
-    let mut ids = BTreeSet::new();
-    let progress = Progress::new(print_note);
-    let address = format!("{}/{kind}", args.from.as_str().trim_end_matches('/'));
-    let mut start = 1;
-    progress.begin(kind, None);
-    loop {
-        let request = client.get(&address).query(&[("startIndex", start), ("count", usize::from(args.page_size))]);
-        let (status, body) = external_http::send(
-            request.bearer_auth(token).header("accept", "application/scim+json, application/json"),
-            &args.from,
-        )
-        .await?;
-        let page = serde_json::from_slice::<Value>(&body).ok().filter(|_| status == 200);
-        let total = page.as_ref().and_then(|page| get_attribute(page, "totalResults").as_u64());
-        let Some((page, total)) = page.zip(total) else {
-            return Err(CliError::Aborted(format!(
-                "{address} returned {status} without a SCIM list response; nothing was written"
-            )));
-        };
-        let before = resources.len();
-        start += iter_array(&page, "Resources").count();
-        resources.extend(
-            iter_array(&page, "Resources").filter(|resource| ids.insert(get_str(resource, "id").to_owned())).cloned(),
-        );
-        progress.advance((resources.len() - before) as u64);
-        if resources.len() as u64 >= total {
-            progress.end();
-            return Ok(resources);
-        }
-        if resources.len() == before {
-            return Err(CliError::Aborted(format!(
-                "{address} reports {total} resources but returned {before}; nothing was written"
-            )));
-        }
-    }
+    let value = Some(get_attribute(object, name)).filter(|value| !value.is_null() && *value != "")?;
+    Some(value.as_str().and_then(|text| text.parse().ok()).and_then(to_millis).unwrap_or(1).max(1))
 }
 
 /// Maps each entry of a multi-valued attribute, renaming the given sub-attributes to Woad's field names.
@@ -165,7 +119,7 @@ fn map_fields(user: &Value) -> Value {
         },
         "end_time_ms": get_timestamp_ms(indigo, "endTime"), "affiliation": get_str(indigo, "affiliation"), "service_account": get_bool(indigo, "serviceAccount"),
         "attributes": map_entries(indigo, "attributes", &[("name", "name"), ("value", "value")]),
-        "labels": map_entries(indigo, "labels", &[("prefix", "prefix"), ("name", "name"), ("value", "value")]),
+        "labels": map_entries(indigo, "labels", &LABEL_FIELDS),
     })
 }
 
@@ -232,6 +186,18 @@ fn add_groups(plan: &mut ImportPlan, resources: &[Value], key: impl Fn(&str, &st
     for group in resources {
         let full = group_path(group);
         let id = get_str(group, "id");
+        let indigo = get_attribute(group, INDIGO_GROUP_SCHEMA);
+        let labels: Vec<_> = match parse_typed(map_entries(indigo, "labels", &LABEL_FIELDS)) {
+            Ok(labels) => labels,
+            // A label can make a group optional, so its members would gain from losing it.
+            Err(reason) => {
+                plan.reject(("Groups", full), format!("one of its labels is invalid: {reason}"));
+                continue;
+            }
+        };
+        if !full.contains('/') && !get_attribute(indigo, "parentGroup").is_null() {
+            plan.report_row(RowVerdict::Altered, ("Groups", full), "has no parent, because its name is not a path");
+        }
         let ancestor = full
             .match_indices('/')
             .filter_map(|(end, _)| full.get(..end))
@@ -246,8 +212,9 @@ fn add_groups(plan: &mut ImportPlan, resources: &[Value], key: impl Fn(&str, &st
                 id: is_uuid(id).then(|| id.to_owned()),
                 parent,
                 name: leaf.to_owned(),
-                description: own_text(get_attribute(group, INDIGO_GROUP_SCHEMA), "description"),
+                description: own_text(indigo, "description"),
                 external_id: own_text(group, "externalId"),
+                labels: if id.is_empty() { Vec::new() } else { labels.clone() },
                 ..ImportedGroup::default()
             };
             if !id.is_empty() || !plan.contains(&own_id) {
@@ -299,6 +266,14 @@ pub(crate) async fn build_plan(args: &ImportScimArgs) -> Result<ImportPlan, CliE
         };
         plan.add_user(row_ref, &own_id, map_fields(user), extra);
         add_identities(&mut plan, row_ref, &own_id, get_attribute(user, INDIGO_SCHEMA));
+        let authorities =
+            iter_array(get_attribute(user, INDIGO_SCHEMA), "authorities").map(|role| role.as_str().unwrap_or("?"));
+        for authority in authorities.filter(|authority| *authority != "ROLE_USER") {
+            plan.reject(
+                row_ref,
+                format!("the authority {authority}: assign one of Woad's roles with woadctl role grant"),
+            );
+        }
         // Some servers list memberships only on the user, others only on the group.
         for group in iter_array(user, "groups") {
             plan.add_membership(

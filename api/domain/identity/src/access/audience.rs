@@ -21,7 +21,9 @@ pub(crate) fn can_carry_roles(client: &StoredRecord<Clients>, application: &str)
 /// Whether a token is only for the client itself, and for the audiences that an administrator has configured for it.
 /// Only then may a custom claim set `roles` in it, because other services would take the values for their own roles.
 pub(crate) fn is_own_audience(client: &StoredRecord<Clients>, audience: &Audience) -> bool {
-    audience.values().iter().all(|value| value == client.client_id().as_str() || client.row.has_default_audience(value))
+    let is_own = |value: &String| value == client.client_id().as_str() || client.row.has_default_audience(value);
+    // Some services accept every token that has no audience.
+    !audience.values().is_empty() && audience.values().iter().all(is_own)
 }
 
 /// Whether the client, or any client among the audiences, accepts only users who presented a second factor.

@@ -53,6 +53,8 @@ impl Importer<'_, '_, '_> {
         for other in includes {
             match self.load_imported(&format!("role:{other}")) {
                 Ok(_) => fields.includes.push(other.clone()),
+                // A dry run does not write the roles of its earlier requests.
+                Err(ImportError::Skipped(_)) if self.is_dry_run => {}
                 Err(ImportError::Skipped(_)) => {
                     imported.notes.push(format!("imported without {other}, which was not imported before it"));
                 }

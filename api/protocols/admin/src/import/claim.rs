@@ -1,11 +1,14 @@
 //! Imports the custom claims of clients.
 
 use woad_admin_api::claim::SetClaimRequest;
+use woad_admin_api::import::MAX_CLAIMS_PER_CLIENT;
 use woad_identity::tokens::custom_claim::{self, ClaimOwner};
 use woad_identity::transaction_step::TransactionStep as _;
 
 use super::{ImportError, ImportedRecord, Importer, reject};
 use crate::claims::to_definition;
+
+const _: () = assert!(MAX_CLAIMS_PER_CLIENT == custom_claim::MAX_CLAIMS_PER_OWNER);
 
 impl Importer<'_, '_, '_> {
     pub(super) fn import_claim(

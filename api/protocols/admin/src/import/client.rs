@@ -1,6 +1,6 @@
 //! Imports clients and their owners.
 
-use woad_admin_api::import::{ImportRecordKind, ImportedClient};
+use woad_admin_api::import::ImportedClient;
 use woad_identity::ClientId;
 use woad_identity::clients::client::{self, registration};
 use woad_identity::lifecycle::import::{self, ImportedSecret, LedgerEntry};
@@ -57,9 +57,7 @@ impl Importer<'_, '_, '_> {
         Ok(describe_differences(import::diff_client(self.tx, &self.realm, &imported, self.caller)?))
     }
 
-    /// Lists the problems of an imported client, in every run until they are fixed. Other records have none.
-    pub(super) fn list_actions(&self, record: &ImportRecordKind) -> Result<Vec<String>, ImportError> {
-        let ImportRecordKind::Client(imported) = record else { return Ok(Vec::new()) };
+    pub(super) fn list_client_problems(&self, imported: &ImportedClient) -> Result<Vec<String>, ImportError> {
         Ok(import::list_client_problems(self.tx, &self.realm.key, &parse_client(imported)?, self.caller)?)
     }
 

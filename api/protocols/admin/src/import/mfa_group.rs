@@ -1,10 +1,11 @@
 //! The group through which imported users are required to add a second factor.
 
 use woad_admin_api::import::MFA_GROUP;
+use woad_identity::authentication::factor;
 use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::transaction_step::TransactionStep as _;
 use woad_identity::users::group::{self, NewGroup};
-use woad_identity::{GroupId, RecordKey as _};
+use woad_identity::{GroupId, RecordKey as _, UserId};
 
 use super::{ImportError, Importer};
 
@@ -34,5 +35,16 @@ impl Importer<'_, '_, '_> {
             self.realm = realm::update(self.tx, &self.realm.key, &patch, None, self.caller).into_result()?;
         }
         Ok(id)
+    }
+
+    /// Describes a user who should add a second factor, but whom no rule requires to, because they existed before the
+    /// source asked for it.
+    pub(super) fn find_mfa_problem(&self, id: UserId) -> Result<Option<String>, ImportError> {
+        let access = self.call.authorize_read(self.tx, &self.realm.key)?;
+        let Some(user) = access.user(id)? else { return Ok(None) };
+        let uses_mfa = factor::is_required(self.tx, &self.realm.row, &user)? || !access.factors(id)?.is_empty();
+        let problem = "can sign in without the second factor that the source requires them to add: add them to one of \
+            the realm's --mfa-required-groups";
+        Ok((!uses_mfa).then(|| problem.to_owned()))
     }
 }

@@ -127,6 +127,7 @@ struct Importer<'a, 't, 'v> {
     caller: &'a Caller,
     realm: StoredRecord<Realms>,
     ledger: ImportLedger,
+    is_dry_run: bool,
     /// Random bytes, replaced for each record.
     random: [u8; 32],
 }
@@ -245,6 +246,17 @@ impl Importer<'_, '_, '_> {
         }
     }
 
+    /// Lists the problems of an imported record, in every run until they are fixed.
+    fn list_actions(&self, record: &ImportRecordKind, entry: LedgerEntry) -> Result<Vec<String>, ImportError> {
+        match record {
+            ImportRecordKind::Client(imported) => self.list_client_problems(imported),
+            ImportRecordKind::User(imported) if imported.must_add_factor => {
+                Ok(Vec::from_iter(self.find_mfa_problem(UserId(entry.id))?))
+            }
+            _ => Ok(Vec::new()),
+        }
+    }
+
     fn import_record(
         &mut self,
         record: &ImportRecord,
@@ -258,14 +270,14 @@ impl Importer<'_, '_, '_> {
             return Ok(ImportOutcome {
                 state: if notes.is_empty() { ImportStatus::There } else { ImportStatus::Differs },
                 notes,
-                actions: self.list_actions(&record.content)?,
+                actions: self.list_actions(&record.content, entry)?,
             });
         }
         let ImportedRecord { already_existed, id, suspended, notes } = self.create_record(&record.content, password)?;
         let entry = LedgerEntry { imported_at_ms: self.tx.now().0, id, suspended };
         self.ledger.record(self.tx, &record.key, entry)?;
         let state = if already_existed { ImportStatus::There } else { ImportStatus::Carried };
-        Ok(ImportOutcome { state, notes, actions: self.list_actions(&record.content)? })
+        Ok(ImportOutcome { state, notes, actions: self.list_actions(&record.content, entry)? })
     }
 }
 
@@ -289,7 +301,15 @@ pub(crate) async fn import_records(
         let upgrade_not_finalised =
             || Problem::new(http::StatusCode::CONFLICT, too_early).with_kind("upgrade-not-finalised");
         let ledger = import::load_ledger(tx, &realm.key, &call.caller)?.ok_or_else(upgrade_not_finalised)?;
-        let mut importer = Importer { tx, call: &call, caller: &call.caller, realm, ledger, random: [0; 32] };
+        let mut importer = Importer {
+            tx,
+            call: &call,
+            caller: &call.caller,
+            realm,
+            ledger,
+            is_dry_run: call.body.dry_run,
+            random: [0; 32],
+        };
         let mut outcomes = Vec::with_capacity(records.len());
         for (record, (password, random)) in records.iter().zip(&prepared) {
             importer.random = *random;
@@ -306,4 +326,20 @@ pub(crate) async fn import_records(
     };
     let outcomes = call.services.store.transact(&call.request, decide).await?.value?;
     Ok(Json(ImportRecordsResponse { outcomes }))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use raft_store_core::DAY_MS;
+    use woad_admin_api::import::{ACCOUNT_NOTICE_MS, MEMBERSHIP_NOTICE_MS};
+    use woad_enrolment::{account_expiry, membership_expiry};
+
+    #[test]
+    fn email_estimate_uses_the_notice_periods_of_the_jobs() {
+        assert_eq!(Duration::from_millis(ACCOUNT_NOTICE_MS), account_expiry::NOTICE_PERIOD);
+        // Memberships are announced one week at a time.
+        assert_eq!(Duration::from_millis(MEMBERSHIP_NOTICE_MS - 7 * DAY_MS), membership_expiry::NOTICE_PERIOD);
+    }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use raft_store_core::AbortError;
 use serde_json::{Map, Value};
-use woad_admin_api::import::{ImportRecordKind, ImportedUser};
+use woad_admin_api::import::{ImportRecordKind, ImportedUser, MFA_GROUP};
 use woad_admin_api::user::{Certificate, LinkedAccount, SshKey, UserFields};
 use woad_http::{Problem, UnavailableError};
 use woad_identity::authentication::factor::{Passkey, TotpSecret};
@@ -52,7 +52,7 @@ impl PreparedPassword {
                     | PasswordError::BasedOnPersonalData
                     | PasswordError::PatternMismatch),
                 ) if imported.is_existing_password => {
-                    note = Some(format!("keeps their password, although {reason}"));
+                    note = Some(format!("has a weak password, which is kept: {reason}"));
                     users::password::hash_password(call, plain).await?
                 }
                 Err(reason) => return without_password(&reason),
@@ -225,6 +225,7 @@ impl Importer<'_, '_, '_> {
         let mfa_group = imported.must_add_factor.then(|| self.ensure_mfa_group()).transpose()?;
         notes.extend(import::create_user(self.tx, &self.realm, &user, self.caller).into_result()?);
         if let Some(group) = mfa_group {
+            notes.push(format!("must add a second factor, as a member of the group {MFA_GROUP}"));
             let added =
                 group::add_member(self.tx, &self.realm.key, user.id, group, None, Provenance::Import, self.caller);
             // The account must not be committed without its membership.

@@ -74,14 +74,15 @@ fn describe_lifecycle(lang: Lang, row: &Realm) -> String {
     if sentences.is_empty() { lang.text("settings-leaving-none") } else { sentences.join(" ") }
 }
 
-/// Describes the language of emails.
+/// Describes the language of emails, and whether they are on hold.
 pub(super) fn describe_language(lang: Lang, row: &Realm) -> String {
     let tag = row.mail_language.as_str();
     let known_lang = Lang::ALL.into_iter().find(|candidate| candidate.tag() == tag);
-    match known_lang.map_or(tag, |candidate| candidate.native_name()) {
+    let language = match known_lang.map_or(tag, |candidate| candidate.native_name()) {
         "" => lang.text("settings-language-none"),
         name => lang.with("settings-language-now", "language", name),
-    }
+    };
+    if row.hold_emails { format!("{} {language}", lang.text("settings-emails-held")) } else { language }
 }
 
 /// Describes the current state of the AUP.

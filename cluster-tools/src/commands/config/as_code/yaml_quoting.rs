@@ -10,9 +10,10 @@ use serde_json::Value;
 
 /// The booleans, numbers and timestamps of YAML 1.1 that are strings in 1.2.
 static AMBIGUOUS: LazyLock<Option<Regex>> = LazyLock::new(|| {
-    let timestamp = r"[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}([T ][0-9]{1,2}:[0-9]{2}:[0-9]{2}[-+.:Z0-9]*)?";
-    let number = r"[-+]?[0-9][0-9_]*(:[0-9]{1,2})*(\.[0-9_]*)?";
-    Regex::new(&format!("^((?i-u:y|n|yes|no|on|off)|=|{timestamp}|{number})$")).ok()
+    let time = r"[0-9]{1,2}:[0-9]{2}:[0-9]{2}(\.[0-9]*)?( *(Z|[-+][0-9]{1,2}(:[0-9]{2})?))?";
+    let timestamp = format!("[0-9]{{4}}-[0-9]{{1,2}}-[0-9]{{1,2}}(([Tt]| +){time})?");
+    let number = r"[-+]?(0[xb][0-9a-fA-F_]+|\.?[0-9][0-9_]*(:[0-9]{1,2})*(\.[0-9_]*)?([eE][-+][0-9]+)?)";
+    Regex::new(&format!("^((?i-u:y|n|yes|no|on|off)|=|<<|{timestamp}|{number})$")).ok()
 });
 
 fn mark_text(text: &str, marker: &str) -> String {
@@ -48,8 +49,8 @@ mod tests {
 
     #[test]
     fn strings_that_yaml_1_1_misreads_are_quoted() {
-        let value = json!({ "no": ["off", "12:30", "2040-03-14", "1_000", "office", "Quote0x", "7", 7] });
+        let value = json!({ "no": ["off", "12:30", "2040-03-14", "0x1_F", "office", "Quote0x", "7", 7] });
         let text = to_string(&value).unwrap();
-        assert_eq!(text, "'no':\n- 'off'\n- '12:30'\n- '2040-03-14'\n- '1_000'\n- office\n- Quote0x\n- '7'\n- 7\n");
+        assert_eq!(text, "'no':\n- 'off'\n- '12:30'\n- '2040-03-14'\n- '0x1_F'\n- office\n- Quote0x\n- '7'\n- 7\n");
     }
 }

@@ -67,8 +67,13 @@ impl LdifEntry {
                 return;
             }
         };
-        if name.to_lowercase().contains(";range=") || (name == "changetype" && value != "add") {
+        if name.to_lowercase().contains(";range=")
+            || (name.eq_ignore_ascii_case("changetype") && !value.eq_ignore_ascii_case("add"))
+        {
             self.error = Some("it is a change record, or only part of an entry");
+        }
+        if name.eq_ignore_ascii_case("dn") && self.has("dn") {
+            self.error = Some("it runs into the next entry, so neither is imported: separate them with an empty line");
         }
         self.values.entry(name.to_lowercase()).or_default().push(value);
     }

@@ -52,8 +52,11 @@ impl LdifEntry {
     }
 }
 
-/// Returns whether a password is locked in the way of `passwd -l`, by a `!` before its hash.
+/// Returns whether a password is locked in the way of `passwd -l`, by a `!` or `*LK*` before its hash.
 fn is_locked_hash(password: &str) -> bool {
+    if password == "!" || ["*LK*", "*LOCKED*"].iter().any(|marker| password.starts_with(marker)) {
+        return true;
+    }
     let after_scheme = password.strip_prefix('{').and_then(|rest| rest.split_once('}'));
     after_scheme.map_or(password.starts_with("!{") || password.starts_with("!$"), |(_, hash)| hash.starts_with('!'))
 }
@@ -81,12 +84,17 @@ fn parse_status(entry: &LdifEntry) -> Option<(bool, Option<u64>)> {
 }
 
 fn add_user(plan: &mut ImportPlan, row_ref: RowRef<'_>, entry: &LdifEntry) {
+    if plan.contains(&entry.user_key()) {
+        return plan.reject(row_ref, "an earlier entry has the same entryUUID or user name");
+    }
     let Some((is_locked, end)) = parse_status(entry) else {
         return plan.reject(row_ref, "nsAccountLock, userAccountControl, accountExpires or shadowExpire is invalid");
     };
     let password =
         Some(entry.first_value(&["userpassword"])).filter(|password| !is_locked_hash(password)).unwrap_or_default();
-    let is_hash = password.starts_with('{');
+    // Binary values and crypt hashes without a scheme must not become passwords that anyone with the file knows.
+    let is_crypt_hash = password.starts_with('$') && password.matches('$').count() >= 3;
+    let is_hash = password.starts_with('{') || is_crypt_hash || password.contains(char::REPLACEMENT_CHARACTER);
     let id = Some(entry.first_value(&["entryuuid"])).filter(|id| is_uuid(id));
     let emails: Vec<_> = entry
         .all_values("mail")
@@ -116,7 +124,6 @@ fn add_user(plan: &mut ImportPlan, row_ref: RowRef<'_>, entry: &LdifEntry) {
     let extra = ImportedUser {
         password_hash: non_empty_secret(password).filter(|_| is_hash),
         temporary,
-        is_existing_password: true,
         same_as,
         ..ImportedUser::default()
     };
@@ -135,14 +142,27 @@ fn normalise_dn(dn: &str) -> String {
     dn.split(',').map(|part| part.trim().to_lowercase()).collect::<Vec<_>>().join(",")
 }
 
+/// The entries that groups can refer to.
+#[derive(Default)]
+struct MemberIndex<'a> {
+    by_name: BTreeMap<String, &'a LdifEntry>,
+    by_gid: BTreeMap<&'a str, Vec<&'a LdifEntry>>,
+    /// The first lines of the users that were added to the plan. A rejected user may have the key of another.
+    planned_users: BTreeSet<usize>,
+}
+
+impl MemberIndex<'_> {
+    fn add_membership(&self, plan: &mut ImportPlan, row_ref: RowRef<'_>, user: &LdifEntry, group_key: &str) {
+        if self.planned_users.contains(&user.line) {
+            plan.add_membership(row_ref, &user.user_key(), group_key);
+        } else {
+            plan.reject(row_ref, "its user was not imported");
+        }
+    }
+}
+
 /// Adds a group with its members, including the members of nested groups and the users whose primary group it is.
-fn add_group(
-    plan: &mut ImportPlan,
-    (position, name): RowRef<'_>,
-    entry: &LdifEntry,
-    entries_by_name: &BTreeMap<String, &LdifEntry>,
-    users_by_gid: &BTreeMap<&str, Vec<&LdifEntry>>,
-) {
+fn add_group(plan: &mut ImportPlan, (position, name): RowRef<'_>, entry: &LdifEntry, members: &MemberIndex<'_>) {
     let key = format!("group:name:{}", name.to_lowercase());
     let group = ImportedGroup {
         name: name.to_owned(),
@@ -156,16 +176,16 @@ fn add_group(
     let mut pending = vec![entry];
     let mut visited = BTreeSet::from([entry.line]);
     while let Some(current) = pending.pop() {
-        for user in users_by_gid.get(current.first_value(&["gidnumber"]).trim()).into_iter().flatten() {
-            plan.add_membership((position, &format!("{name}: {}", user.user_name())), &user.user_key(), &key);
+        for user in members.by_gid.get(current.first_value(&["gidnumber"]).trim()).into_iter().flatten() {
+            members.add_membership(plan, (position, &format!("{name}: {}", user.user_name())), user, &key);
         }
         for member in
             MEMBER_ATTRIBUTES.iter().flat_map(|name| current.all_values(name)).filter(|member| !member.is_empty())
         {
             let row_ref = (position, &*format!("{name}: {member}"));
-            match entries_by_name.get(&normalise_dn(member)) {
+            match members.by_name.get(&normalise_dn(member)) {
                 Some(member_entry) if member_entry.is_user() => {
-                    plan.add_membership(row_ref, &member_entry.user_key(), &key);
+                    members.add_membership(plan, row_ref, member_entry, &key);
                 }
                 Some(member_entry) => pending.extend(visited.insert(member_entry.line).then_some(member_entry)),
                 None => plan.reject(row_ref, "this member is not in the file"),
@@ -184,19 +204,19 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, text: &str) -> Result<(), LdifE
         let reason = "has no line end, so the file may be truncated: check its last entry";
         plan.report_row(RowVerdict::Urgent, ("the last line", ""), reason);
     }
-    let mut entries_by_name = BTreeMap::new();
-    let mut users_by_gid: BTreeMap<&str, Vec<&LdifEntry>> = BTreeMap::new();
+    let mut members = MemberIndex::default();
     for entry in &entries {
-        entries_by_name.insert(normalise_dn(entry.first_value(&["dn"])), entry);
+        members.by_name.insert(normalise_dn(entry.first_value(&["dn"])), entry);
         // `memberUid` refers to users by user name.
-        entries_by_name.entry(normalise_dn(entry.user_name())).or_insert(entry);
+        members.by_name.entry(normalise_dn(entry.user_name())).or_insert(entry);
         let gid = entry.first_value(&["gidnumber"]).trim();
         if entry.is_user() && !gid.is_empty() {
-            users_by_gid.entry(gid).or_default().push(entry);
+            members.by_gid.entry(gid).or_default().push(entry);
         }
     }
     let mut unused = UnusedAttributes::default();
     let mut containers = 0;
+    let mut groups = Vec::new();
     for entry in &entries {
         let position = format!("line {}", entry.line);
         let dn = entry.first_value(&["dn"]);
@@ -206,11 +226,13 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, text: &str) -> Result<(), LdifE
                 plan.reject((&position, dn), "it has neither uid nor sAMAccountName");
             }
             None if entry.is_user() => {
+                let is_new = !plan.contains(&entry.user_key());
                 add_user(plan, (&position, entry.user_name()), entry);
+                members.planned_users.extend((is_new && plan.contains(&entry.user_key())).then_some(entry.line));
                 unused.add(entry, &USER_ATTRIBUTES);
             }
             None if entry.is_group() => {
-                add_group(plan, (&position, entry.first_value(&["cn"])), entry, &entries_by_name, &users_by_gid);
+                groups.push((position, entry));
                 unused.add(entry, &GROUP_ATTRIBUTES);
             }
             None if entry.has("ref") => {
@@ -224,11 +246,14 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, text: &str) -> Result<(), LdifE
             None => plan.report_row(RowVerdict::LeftBehind, (&position, dn), "it is neither a user nor a group"),
         }
     }
+    for (position, entry) in groups {
+        add_group(plan, (&position, entry.first_value(&["cn"])), entry, &members);
+    }
     plan.skip_rows("entries", containers, "containers, such as organisational units");
     for group in entries.iter().filter(|entry| !entry.is_user() && entry.is_group()) {
-        users_by_gid.remove(group.first_value(&["gidnumber"]).trim());
+        members.by_gid.remove(group.first_value(&["gidnumber"]).trim());
     }
-    for (gid, users) in users_by_gid {
+    for (gid, users) in members.by_gid {
         plan.skip_rows(&format!("gidNumber {gid}"), users.len(), "this primary group is not in the file");
     }
     unused.report(plan);
@@ -251,6 +276,7 @@ mod tests {
             ("userAccountControl: disabled", None),
             ("userPassword: {CRYPT}!$6$x", Some((true, None))),
             ("userPassword: !{SSHA}x", Some((true, None))),
+            ("userPassword: *LK*$6$x", Some((true, None))),
             ("userPassword: !plain\nshadowExpire: -1", Some((false, None))),
             ("nsRoleDN: cn=nsManagedDisabledRole,dc=lab", Some((true, None))),
             ("accountExpires: 140000000000000000\nshadowExpire: 100 ", Some((false, Some(100 * DAY_MS)))),

@@ -38,10 +38,14 @@ const HARMLESS_ATTRIBUTES: &str = "dn version changetype objectclass structuralo
     lastlogontimestamp logoncount pwdchangedtime pwdfailuretime shadowlastchange";
 
 /// Parts of the names of attributes by which other directories close an account.
-const STATUS_HINTS: [&str; 7] = ["lock", "disable", "inactive", "expir", "endtime", "acctflags", "status"];
+const STATUS_HINTS: [&str; 6] = ["lock", "disable", "inactive", "expir", "endtime", "status"];
 
 /// Returns whether an attribute that is not imported may close an account.
 fn may_close_account(name: &str, values: &[String]) -> bool {
+    // Samba marks a disabled account with D, and a locked one with L.
+    if name == "sambaacctflags" {
+        return values.iter().any(|flags| flags.contains(['D', 'L']));
+    }
     let is_off = |value: &String| ["0", "-1", "false"].iter().any(|off| off.eq_ignore_ascii_case(value.trim()));
     !name.contains("password") && STATUS_HINTS.iter().any(|hint| name.contains(hint)) && !values.iter().all(is_off)
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 
 use crate::import::keycloak::export::RealmExport;
-use crate::import::keycloak::{array_field, get_field};
+use crate::import::keycloak::{get_field, get_str, is_set};
 
 /// The facts about one attribute, across all users.
 #[derive(Clone, Copy, Default)]
@@ -13,6 +13,7 @@ pub(super) struct AttributeFacts {
     /// Whether a user has several values, which the import joins with commas.
     pub(super) has_several_values: bool,
     pub(super) has_comma: bool,
+    pub(super) has_non_integer: bool,
 }
 
 /// The attributes that the users and groups of a realm have.
@@ -20,6 +21,8 @@ pub(super) struct AttributeFacts {
 pub(crate) struct AttributeUsage<'a> {
     pub(super) of_users: BTreeMap<&'a str, AttributeFacts>,
     pub(super) of_groups: BTreeSet<&'a str>,
+    /// The number of users whose email address is not verified.
+    pub(super) unverified_emails: usize,
 }
 
 fn iter_attributes(owner: &Value) -> impl Iterator<Item = (&str, &[Value])> {
@@ -34,12 +37,11 @@ impl<'a> AttributeUsage<'a> {
             let facts = usage.of_users.entry(name).or_default();
             facts.has_several_values |= values.len() > 1;
             facts.has_comma |= values.iter().filter_map(Value::as_str).any(|value| value.contains(','));
+            facts.has_non_integer |= values.iter().filter_map(Value::as_str).any(|value| value.parse::<i64>().is_err());
         }
-        let mut pending: Vec<&Value> = array_field(&export.realm, "groups").iter().collect();
-        while let Some(group) = pending.pop() {
-            usage.of_groups.extend(iter_attributes(group).map(|(name, _)| name));
-            pending.extend(array_field(group, "subGroups"));
-        }
+        usage.of_groups = export.list_groups().into_iter().flat_map(iter_attributes).map(|(name, _)| name).collect();
+        let is_unverified = |user: &&Value| !get_str(user, "email").is_empty() && !is_set(user, "emailVerified");
+        usage.unverified_emails = export.users.iter().flat_map(|(_, users)| users).filter(is_unverified).count();
         usage
     }
 

@@ -59,6 +59,8 @@ fn format_parts(parts: &[&ClaimPart<'_>], depth: usize) -> (String, &'static str
         };
         (format!("({}) | unique", parts.iter().map(format_list).collect::<Vec<_>>().join(" + ")), "list")
     };
+    // Keycloak omits a computed list if it is empty.
+    let expression = if value_type == "list" { format!("({expression} | list or none)") } else { expression };
     let Some(mut conditions) = parts.iter().map(|part| part.format_condition()).collect::<Option<Vec<_>>>() else {
         return (expression, value_type);
     };
@@ -94,7 +96,11 @@ impl<'a> MergedClaims<'a> {
         Ok(())
     }
 
-    pub(super) fn into_definitions(self) -> Vec<(String, SetClaimRequest)> {
+    pub(super) fn contains(&self, name: &str) -> bool {
+        self.0.contains_key(name)
+    }
+
+    pub(super) fn into_definitions(self) -> BTreeMap<String, SetClaimRequest> {
         let to_definition = |claim: &MergedClaim<'_>| {
             let (expression, value_type) = format_parts(&claim.parts.iter().collect::<Vec<_>>(), 1);
             let destinations = claim.destinations.iter().map(|name| (*name).to_owned()).collect();

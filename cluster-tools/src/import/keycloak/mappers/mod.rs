@@ -19,11 +19,19 @@ use super::{array_field, get_bool, get_field, get_str, is_set};
 use crate::import::RowVerdict;
 pub(super) use attribute_usage::AttributeUsage;
 use merge::MergedClaims;
+use standard::{MapperKind, StandardClaims};
 
 const ACCESS_TOKEN: &str = "access_token";
 const INTROSPECTION: &str = "introspection";
+const TOKEN_DESTINATIONS: [&str; 3] = [ACCESS_TOKEN, "id_token", "userinfo"];
+/// The scopes that release a claim in Woad, and have no such meaning in Keycloak.
+const RELEASING_SCOPES: [(&str, &str); 4] =
+    [("groups", "groups"), ("attr", "attr"), ("ssh-keys", "ssh_keys"), ("eduperson_assurance", "eduperson_assurance")];
 /// The optional scopes that Keycloak gives to every client, and that few of them request.
 const RARELY_REQUESTED_SCOPES: [&str; 2] = ["microprofile-jwt", "organization"];
+/// The limits that nodes enforce for default audiences.
+const MAX_AUDIENCES: usize = 32;
+const MAX_AUDIENCE_BYTES: usize = 1024;
 /// The maximum nesting of a claim that an expression can build.
 const MAX_CLAIM_DEPTH: usize = 8;
 
@@ -40,6 +48,7 @@ pub(super) struct MapperContext<'a> {
 /// The counterparts of a client's mappers.
 #[derive(Default)]
 pub(super) struct TranslatedMappers<'a> {
+    /// The custom claims, beginning with those that withhold standard claims.
     pub(super) claims: Vec<(String, SetClaimRequest)>,
     /// The audiences, each with the scope that a token needs for it.
     pub(super) audiences: BTreeSet<(Option<&'a str>, &'a str)>,
@@ -50,6 +59,7 @@ struct MapperTranslator<'a, 'o> {
     context: &'o MapperContext<'a>,
     omissions: &'o mut Omissions,
     claims: MergedClaims<'a>,
+    standard_claims: StandardClaims<'a>,
     audiences: BTreeSet<(Option<&'a str>, &'a str)>,
 }
 
@@ -74,7 +84,15 @@ impl<'a> MapperTranslator<'a, '_> {
     fn add_audience(&mut self, config: &'a Value, scope: Option<&AssignedScope<'a>>, label: &str) {
         let names = ["included.client.audience", "included.custom.audience"].map(|member| get_str(config, member));
         let Some(audience) = names.into_iter().find(|name| !name.is_empty()) else { return };
-        if is_set(config, "access.token.claim") {
+        let is_valid =
+            audience.len() <= MAX_AUDIENCE_BYTES && !audience.contains(|c: char| c.is_whitespace() || c.is_control());
+        if !is_valid || self.audiences.len() >= MAX_AUDIENCES {
+            let reason = format!(
+                "tokens lack the audience of {label}: a client can have {MAX_AUDIENCES}, each without spaces and of at \
+                 most {MAX_AUDIENCE_BYTES} bytes"
+            );
+            self.report(RowVerdict::Urgent, reason);
+        } else if is_set(config, "access.token.claim") {
             self.audiences.insert((scope.filter(|scope| !scope.is_default).map(|scope| scope.name), audience));
         }
         if is_set(config, "id.token.claim") && audience != self.context.client_id {
@@ -87,6 +105,9 @@ impl<'a> MapperTranslator<'a, '_> {
             if value.path.len() > MAX_CLAIM_DEPTH {
                 return Err(format!("its claim is nested more than {MAX_CLAIM_DEPTH} levels deep"));
             }
+            if value.path.first().is_some_and(|name| standard::ROLE_CLAIMS.contains(&name.as_str())) {
+                return Err("only the standard mappers can set realm_access and resource_access".to_owned());
+            }
             let mut destinations = list_destinations(get_field(mapper, "config"));
             let is_for_services = |destination: &&str| [ACCESS_TOKEN, INTROSPECTION].contains(destination);
             if value.path.first().is_some_and(|name| name == "groups") && destinations.iter().any(is_for_services) {
@@ -98,8 +119,7 @@ impl<'a> MapperTranslator<'a, '_> {
                 self.report(RowVerdict::Urgent, reason);
             }
             if !destinations.is_empty() {
-                let condition = scope.filter(|scope| !scope.is_implicit()).map(|scope| scope.name);
-                self.claims.add(value, condition, destinations)?;
+                self.claims.add(value, scope.and_then(AssignedScope::to_condition), destinations)?;
             }
         }
         Ok(())
@@ -108,22 +128,69 @@ impl<'a> MapperTranslator<'a, '_> {
     fn add_mapper(&mut self, mapper: &'a Value, scope: Option<&AssignedScope<'a>>) {
         let name = get_str(mapper, "name");
         let config = get_field(mapper, "config");
-        self.omissions.check_members("mappers", name, mapper);
-        if get_str(mapper, "protocol") == "saml"
-            || standard::is_standard(mapper, scope.map_or("", |scope| scope.name), self.context)
-        {
-            return;
-        }
         let origin = scope.map(|scope| format!(" of the scope {}", scope.name));
         let label = format!("the mapper {name}{}", origin.unwrap_or_default());
-        if get_str(mapper, "protocolMapper") == "oidc-audience-mapper" {
-            self.add_audience(config, scope, &label);
-        } else if let Err(cause) = self.add_claims(mapper, scope, &label) {
-            let reason =
-                format!("tokens lack the claims of {label}, because {cause}; woadctl claim set can replace it");
-            return self.report(RowVerdict::Urgent, reason);
+        self.omissions.check_members("mappers", name, mapper);
+        match standard::classify(mapper, scope.map_or("", |scope| scope.name), self.context) {
+            _ if get_str(mapper, "protocol") == "saml" => return,
+            MapperKind::Redundant => return,
+            MapperKind::ServiceAccountNote => {
+                let reason = format!("its own tokens lack the claim {}", get_str(config, "claim.name"));
+                return self.report(RowVerdict::Altered, reason);
+            }
+            MapperKind::Standard(claim) => {
+                self.standard_claims.add(
+                    claim,
+                    scope.and_then(AssignedScope::to_condition),
+                    &list_destinations(config),
+                );
+            }
+            MapperKind::Custom if get_str(mapper, "protocolMapper") == "oidc-audience-mapper" => {
+                self.add_audience(config, scope, &label);
+            }
+            MapperKind::Custom => {
+                if let Err(cause) = self.add_claims(mapper, scope, &label) {
+                    let reason =
+                        format!("tokens lack the claims of {label}, because {cause}; woadctl claim set can replace it");
+                    return self.report(RowVerdict::Urgent, reason);
+                }
+                if let Some(warning) = translate::find_warning(config, self.context) {
+                    self.report(RowVerdict::Urgent, format!("{label} {warning}"));
+                }
+            }
         }
         self.omissions.check_members("mapper settings", name, config);
+    }
+
+    fn add_scope(&mut self, scope: &AssignedScope<'a>) {
+        if !scope.is_default && RARELY_REQUESTED_SCOPES.contains(&scope.name) {
+            return self
+                .report(RowVerdict::Altered, format!("without the claims of the optional scope {}", scope.name));
+        }
+        if scope.name == "roles" && scope.definition.is_null() {
+            self.standard_claims.add_built_in_roles(scope.to_condition());
+        }
+        for mapper in array_field(scope.definition, "protocolMappers") {
+            self.add_mapper(mapper, Some(scope));
+        }
+    }
+
+    /// Reports the claims that a scope releases in Woad, although no mapper did.
+    fn report_additional_claims(&mut self, scope: &AssignedScope<'a>) {
+        let is_unmapped = |claim: &&str| !self.claims.contains(claim);
+        let (verdict, claims): (_, Vec<&str>) = match RELEASING_SCOPES.iter().find(|(name, _)| *name == scope.name) {
+            Some((_, claim)) => (RowVerdict::Urgent, [*claim].into_iter().filter(is_unmapped).collect()),
+            None if scope.definition.is_null() => return,
+            None => (RowVerdict::Altered, self.standard_claims.list_unmapped(scope.name).filter(is_unmapped).collect()),
+        };
+        if !claims.is_empty() {
+            let reason = format!(
+                "in Woad, the scope {} also releases {}; a custom claim with the expression none withholds a claim",
+                scope.name,
+                claims.join(" ")
+            );
+            self.report(verdict, reason);
+        }
     }
 }
 
@@ -133,19 +200,29 @@ pub(super) fn translate_all<'a>(
     client: &'a Value,
     context: &MapperContext<'a>,
 ) -> TranslatedMappers<'a> {
-    let mut translator =
-        MapperTranslator { context, omissions, claims: MergedClaims::default(), audiences: BTreeSet::new() };
+    let mut translator = MapperTranslator {
+        context,
+        omissions,
+        claims: MergedClaims::default(),
+        standard_claims: StandardClaims::default(),
+        audiences: BTreeSet::new(),
+    };
     for mapper in array_field(client, "protocolMappers") {
         translator.add_mapper(mapper, None);
     }
-    for scope in context.scopes.held.iter().filter(|scope| get_str(scope.definition, "protocol") != "saml") {
-        if !scope.is_default && RARELY_REQUESTED_SCOPES.contains(&scope.name) {
-            translator.report(RowVerdict::Altered, format!("without the claims of the optional scope {}", scope.name));
-            continue;
-        }
-        for mapper in array_field(scope.definition, "protocolMappers") {
-            translator.add_mapper(mapper, Some(scope));
-        }
+    let scopes = context.scopes.held.iter().filter(|scope| get_str(scope.definition, "protocol") != "saml");
+    scopes.clone().for_each(|scope| translator.add_scope(scope));
+    scopes.for_each(|scope| translator.report_additional_claims(scope));
+    let MapperTranslator { claims, standard_claims, mut audiences, .. } = translator;
+    let mut restrictions = standard_claims.to_restrictions(context);
+    restrictions.retain(|(name, _)| !claims.contains(name));
+    let definitions = claims.into_definitions();
+    // Access tokens have `roles` only if they have an audience.
+    let has_roles =
+        definitions.get("roles").is_some_and(|claim| claim.destinations.iter().any(|name| name == ACCESS_TOKEN));
+    if has_roles && audiences.iter().all(|(scope, _)| scope.is_some()) {
+        audiences.insert((None, context.client_id));
     }
-    TranslatedMappers { claims: translator.claims.into_definitions(), audiences: translator.audiences }
+    let restrictions = restrictions.into_iter().map(|(name, definition)| (name.to_owned(), definition));
+    TranslatedMappers { claims: restrictions.chain(definitions).collect(), audiences }
 }

@@ -1,9 +1,11 @@
 //! Translates one protocol mapper into the expressions of custom claims.
 
 use serde_json::Value;
+use woad_admin_api::import::MFA_GROUP;
 
 use super::MapperContext;
 use crate::import::keycloak::{get_field, get_str, is_set};
+use crate::units::pluralise;
 
 /// The members of the claim `address`, each with the default name of its attribute.
 const ADDRESS_MEMBERS: [(&str, &str); 6] = [
@@ -33,7 +35,7 @@ pub(super) fn quote(text: &str) -> String {
     Value::from(text).to_string()
 }
 
-fn format_literal(value: &Value) -> String {
+pub(super) fn format_literal(value: &Value) -> String {
     match value {
         Value::Null => "none".to_owned(),
         Value::Array(items) => format!("[{}]", items.iter().map(format_literal).collect::<Vec<_>>().join(", ")),
@@ -149,6 +151,18 @@ fn translate_address(config: &Value, context: &MapperContext<'_>) -> Result<Vec<
     Ok(values)
 }
 
+/// Describes the users for whom the translation of a mapper does not work, if there are any.
+pub(super) fn find_warning(config: &Value, context: &MapperContext<'_>) -> Option<String> {
+    let name = get_str(config, "user.attribute");
+    let unverified = context.attributes.unverified_emails;
+    if name == "email" && unverified != 0 {
+        return Some(format!("gives no value for {} with an unverified email address", pluralise(unverified, "user")));
+    }
+    let is_numeric = ["int", "long"].contains(&get_str(config, "jsonType.label"));
+    (is_numeric && context.attributes.of_users.get(name)?.has_non_integer)
+        .then(|| format!("denies tokens to the users whose attribute {name} is not a whole number"))
+}
+
 /// Returns the values that a mapper puts in claims, or the reason why it cannot be translated.
 pub(super) fn translate(mapper: &Value, context: &MapperContext<'_>) -> Result<Vec<MappedValue>, String> {
     let config = get_field(mapper, "config");
@@ -170,7 +184,7 @@ pub(super) fn translate(mapper: &Value, context: &MapperContext<'_>) -> Result<V
         // Keycloak lists only direct memberships, whereas in Woad a member also belongs to the group's ancestors.
         "oidc-group-membership-mapper" => {
             let filter = if is_set(config, "full.path") { "'prefix', '/'" } else { "'basename'" };
-            (format!("groups | without_ancestors | map({filter})"), "list")
+            (format!("groups | reject('eq', '{MFA_GROUP}') | without_ancestors | map({filter})"), "list")
         }
         "oidc-usermodel-realm-role-mapper" => translate_realm_roles(config, context)?,
         "oidc-usermodel-client-role-mapper" => {

@@ -108,7 +108,9 @@ fn adapt_fields(
         has_redirects || !matches!(GrantType::from_name(name), Some(GrantType::AuthorizationCode | GrantType::Implicit))
     };
     retain_supported(&mut fields, "grant_types", "it needs a redirect URI", can_be_used, &mut notes);
-    if fields.get("grant_types").and_then(Value::as_array).is_none_or(Vec::is_empty) {
+    let is_refresh = |grant: &Value| grant == GrantType::RefreshToken.name();
+    if fields.get("grant_types").and_then(Value::as_array).is_none_or(|grants| grants.iter().all(is_refresh)) {
+        notes.push("has no grant type with which it could get a first token".to_owned());
         // A client needs at least one grant type. This one grants nothing by itself, which suits clients that only
         // introspect.
         fields.insert("grant_types".to_owned(), json!([GrantType::RefreshToken.name()]));

@@ -1,6 +1,7 @@
 //! The scopes and audiences that a client gets without requesting them.
 
 use std::borrow::Cow;
+use std::cell::LazyCell;
 
 use super::record::Client;
 use crate::tokens::audience::Audience;
@@ -59,13 +60,12 @@ impl Client {
     /// Returns the audience of a request, before scope policies have been applied to its scopes.
     #[must_use]
     pub fn audience_for_request<'a>(&self, requested: &'a Audience, scopes: Option<&ScopeList>) -> Cow<'a, Audience> {
-        let scopes = scopes.filter(|scopes| !scopes.is_empty());
-        let is_listed = |list: &str, scope: &str| list.split_whitespace().any(|listed| listed == scope);
-        self.audience_for_scopes(requested, |scope| {
-            let requests_all = scopes.is_none() && self.default_scope.trim().is_empty();
-            let is_requested = scopes.is_some_and(|scopes| scopes.has(scope)) || is_listed(&self.default_scope, scope);
-            (requests_all || is_requested) && is_listed(&self.scope, scope)
-        })
+        let effective_scopes = LazyCell::new(|| {
+            let client_scopes = self.scopes().unwrap_or_default();
+            let with_defaults = self.add_default_scopes(scopes, &client_scopes, &[]);
+            with_defaults.or_else(|| scopes.filter(|scopes| !scopes.is_empty()).cloned()).unwrap_or(client_scopes)
+        });
+        self.audience_for_scopes(requested, |scope| effective_scopes.has(scope))
     }
 }
 

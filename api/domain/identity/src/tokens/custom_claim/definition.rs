@@ -78,7 +78,7 @@ impl ClaimDefinition {
     /// # Errors
     /// When the name or the definition is invalid.
     pub fn validate_for_import(&self, name: &str) -> Result<(), CustomClaimError> {
-        self.parse(name, RolesClaimPolicy::OwnAudience).map(drop)
+        self.parse(name, RolesClaimPolicy::Keycloak).map(drop)
     }
 
     /// Returns a warning if a valid definition fails for an example user. Such users would get no tokens.

@@ -108,7 +108,7 @@ pub fn set(
     }
     let policy = match owner {
         ClaimOwner::Client(id) if client::get(tx, realm, id)?.is_some_and(|client| client.row.keycloak_claims) => {
-            RolesClaimPolicy::OwnAudience
+            RolesClaimPolicy::Keycloak
         }
         _ => RolesClaimPolicy::Protected,
     };

@@ -27,6 +27,7 @@ pub use limits::{
 };
 pub use manage::{delete, list, list_owners, set};
 pub(crate) use manage::{delete_all, list_names, list_targets};
+pub(crate) use names::ROLE_FILTERS;
 pub use record::ClaimOwner;
 #[cfg(test)]
 pub(crate) use record::CustomClaim;

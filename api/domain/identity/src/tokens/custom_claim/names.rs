@@ -13,12 +13,16 @@ const RESERVED: &str = "iss sub aud exp nbf iat jti azp client_id scope scp nonc
 /// Claims by which services other than the client grant access, besides [`AARC_CLAIMS`].
 const PROTECTED: [&str; 5] = ["groups", "roles", "attr", "eduperson_assurance", "username"];
 
-/// Whether an owner may define `roles` for access tokens.
+/// Keycloak's role claims. A custom claim of such a name can only remove roles from the standard one.
+pub(crate) const ROLE_FILTERS: [&str; 2] = ["realm_access", "resource_access"];
+
+/// Whether an owner may define the claims that list roles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum RolesClaimPolicy {
     Protected,
-    /// The owner is a client with Keycloak's claims. Only tokens for its own audiences get the claim.
-    OwnAudience,
+    /// The owner is a client with Keycloak's claims. It may define the [`ROLE_FILTERS`], and `roles` for the access
+    /// tokens of its own audiences.
+    Keycloak,
 }
 
 /// Checks a claim's name. Letter case is ignored, because some JSON libraries ignore it.
@@ -28,11 +32,14 @@ pub(super) fn validate(name: &str, destinations: u32, policy: RolesClaimPolicy) 
     {
         return Err(CustomClaimError::InvalidName);
     }
+    if policy == RolesClaimPolicy::Keycloak && ROLE_FILTERS.contains(&name) {
+        return Ok(());
+    }
     let folded = name.to_ascii_lowercase();
     if folded.starts_with("wlcg.") || RESERVED.split(' ').any(|reserved| reserved == folded) {
         return Err(CustomClaimError::ReservedName(name.to_owned()));
     }
-    let is_exempt = name == "roles" && policy == RolesClaimPolicy::OwnAudience;
+    let is_exempt = name == "roles" && policy == RolesClaimPolicy::Keycloak;
     let reaches_services = (ClaimDestination::AccessToken.is_in(destinations) && !is_exempt)
         || ClaimDestination::Introspection.is_in(destinations);
     if reaches_services && PROTECTED.iter().chain(&AARC_CLAIMS).any(|protected| *protected == folded) {

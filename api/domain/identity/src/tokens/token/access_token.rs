@@ -178,6 +178,7 @@ fn build_user_claims(permit: &TokenPermit) -> Map<String, Value> {
     let include_authn_info = permit.include_authn_info;
     let mut out = user_login.user.token_claims(&permit.scopes, profile);
     out.retain(|name, _| match (profile, name.as_str()) {
+        (JwtProfile::KcStandard, GROUPS | "attr") => false,
         // The list can be too long for a header, so the scope alone does not add it.
         (_, GROUPS) => include_authn_info,
         // INDIGO IAM's WLCG access tokens always carry attributes, and never the organisation's name.

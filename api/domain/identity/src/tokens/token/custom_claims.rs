@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::{Map, Value};
 
 use super::profile::JwtProfile;
-use super::roles::TokenRoles;
+use super::roles::{TokenRoles, retain_common};
 use super::scope_evaluation::current_user_scopes;
 use super::user_claims::{ROLES, TokenUser};
 use super::verify::VerifiedToken;
@@ -76,6 +76,19 @@ struct ComputedClaim {
     destinations: u32,
     /// `None` omits the claim, and any standard claim that it replaces.
     value: Option<Value>,
+}
+
+impl ComputedClaim {
+    fn is_role_filter(&self) -> bool {
+        custom_claim::ROLE_FILTERS.contains(&self.name.as_str())
+    }
+
+    /// Keeps only those roles of the standard claim that this claim lists too.
+    fn filter_roles(&self, out: &mut Map<String, Value>) {
+        let mut standard = Map::from_iter(out.remove_entry(&self.name));
+        retain_common(&mut standard, &Map::from_iter(self.value.clone().map(|value| (self.name.clone(), value))));
+        out.extend(standard);
+    }
 }
 
 /// The values of all custom claims that apply to a request.
@@ -190,7 +203,11 @@ impl CustomClaimValues {
     /// Drops the access token claims that the token has gained since it was issued, so that introspection can only
     /// narrow them: a list keeps its common items, and any other changed value is omitted.
     pub(super) fn limit_to_issued(&mut self, issued: &Map<String, Value>) {
-        for claim in self.claims.iter_mut().filter(|claim| !ClaimDestination::Introspection.is_in(claim.destinations)) {
+        for claim in self
+            .claims
+            .iter_mut()
+            .filter(|claim| !ClaimDestination::Introspection.is_in(claim.destinations) && !claim.is_role_filter())
+        {
             match (&mut claim.value, issued.get(&claim.name)) {
                 (Some(Value::Array(items)), Some(Value::Array(issued))) => items.retain(|item| issued.contains(item)),
                 (value, issued) => *value = value.take().filter(|current| Some(current) == issued),
@@ -205,13 +222,15 @@ impl CustomClaimValues {
         }
     }
 
-    /// Adds the claims for one destination. They replace standard claims of the same name.
+    /// Adds the claims for one destination. They replace standard claims of the same name, except that Keycloak's role
+    /// claims can only be narrowed.
     pub(crate) fn add_to(&self, out: &mut Map<String, Value>, destination: ClaimDestination) {
         for claim in self.claims.iter().filter(|claim| destination.is_in(claim.destinations)) {
             match &claim.value {
-                Some(value) => out.insert(claim.name.clone(), value.clone()),
-                None => out.remove(&claim.name),
-            };
+                _ if claim.is_role_filter() => claim.filter_roles(out),
+                Some(value) => drop(out.insert(claim.name.clone(), value.clone())),
+                None => drop(out.remove(&claim.name)),
+            }
         }
     }
 }

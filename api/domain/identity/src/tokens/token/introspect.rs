@@ -270,7 +270,7 @@ fn build_fields(
 fn build_user_claims(claims: &AccessClaims, scopes: &ScopeList, token_user: &TokenUser) -> Map<String, Value> {
     let profile = JwtProfile::from_claims(claims);
     let mut out = token_user.token_claims(scopes, profile);
-    let is_requested = |name: &str| name == GROUPS && scopes.has(GROUPS);
+    let is_requested = |name: &str| name == GROUPS && scopes.has(GROUPS) && profile != JwtProfile::KcStandard;
     out.retain(|name, _| {
         claims.other_claims.contains_key(name) || is_requested(name) || (profile == JwtProfile::Iam && name != "attr")
     });
