@@ -161,7 +161,12 @@ async fn mapped_roles_reach_only_own_audiences_and_only_the_roles_in_scope() -> 
     assert!(fixture.woadctl(set_roles).await?.stderr.contains("other services trust the claim"));
 
     // Without Keycloak's claims, the `kc` profile lists groups, as it does for the clients of earlier releases.
-    fixture.call("PATCH", "/clients/kiosk", &json!({ "keycloak_claims": false, "scope": "kc profile shelf" })).await?;
+    let patch = json!({ "keycloak_claims": false, "scope": "kc profile shelf" });
+    for claim in ["realm_access", "roles"] {
+        assert!(fixture.call("PATCH", "/clients/kiosk", &patch).await.is_err(), "{claim} needs keycloak_claims");
+        fixture.call("DELETE", &format!("/clients/kiosk/claims/{claim}"), &Value::Null).await?;
+    }
+    fixture.call("PATCH", "/clients/kiosk", &patch).await?;
     let token = sign_in(&fixture, "kiosk", &[]).await?.access_token;
     assert_claims(&decode_jwt_part(&token, 1)?, &json!({ "roles": ["staff", "staff/desk"], "azp": null }));
     fixture.cluster.finish().await
@@ -203,5 +208,28 @@ async fn standard_claims_are_withheld_where_keycloak_did_not_release_them() -> R
     let token = sign_in(&fixture, "portal", &[("scope", "roles")]).await?.access_token;
     let expected = json!({ "realm_access": { "roles": ["buyer"] }, "resource_access": { "portal": { "roles": ["viewer"] } }, "roles": null });
     assert_claims(&decode_jwt_part(&token, 1)?, &expected);
+    fixture.cluster.finish().await
+}
+
+#[tokio::test]
+async fn resource_access_has_the_roles_of_the_clients_that_a_mapper_lists() -> Result<()> {
+    let fixture = Fixture::new(1).await?;
+    let mut realm = realm();
+    let config = json!({ "usermodel.clientRoleMapping.clientId": "portal" });
+    let portal_roles = mapper("usermodel-client-role", "resource_access.portal.roles", config);
+    realm["clients"][1] = json!({
+        "clientId": "kiosk", "secret": SECRET, "directAccessGrantsEnabled": true, "optionalClientScopes": ["roles"],
+        "protocolMappers": [audience_mapper("portal"), portal_roles],
+    });
+    realm["users"][0]["clientRoles"]["kiosk"] = json!(["guest"]);
+    fixture.write_file("realm.json", realm.to_string())?;
+    fixture.import("keycloak --export realm.json").await?.assert_only_lines("not carried", &[])?;
+    let (viewer, guest) = (json!({ "roles": ["viewer"] }), json!({ "roles": ["guest"] }));
+    for (scope, expected) in
+        [("openid", json!({ "portal": viewer })), ("roles", json!({ "portal": viewer, "kiosk": guest }))]
+    {
+        let token = sign_in(&fixture, "kiosk", &[("scope", scope)]).await?.access_token;
+        assert_eq!(decode_jwt_part(&token, 1)?["resource_access"], expected, "{scope}");
+    }
     fixture.cluster.finish().await
 }

@@ -111,7 +111,7 @@ pub(super) fn add_to_plan(
         }
     }
     let (role_audiences, mut others): (Vec<&str>, Vec<&str>) =
-        context.other_clients_with_roles.iter().partition(|other| has_full_scope && audiences.contains(*other));
+        translated.role_owners.iter().partition(|other| has_full_scope && audiences.contains(*other));
     others.retain(|other| has_full_scope || roles::has_scope_mapping(realm, id, other));
     if !others.is_empty() {
         let names: Vec<&str> = others.iter().copied().take(MAX_LISTED_CLIENTS).collect();

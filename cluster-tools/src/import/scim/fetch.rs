@@ -25,6 +25,8 @@ pub(super) async fn fetch_all(
     let address = format!("{}/{kind}", args.from.as_str().trim_end_matches('/'));
     let abort = |reason: String| CliError::Aborted(format!("{address} {reason}; nothing was written"));
     let mut start = 1;
+    // Whether the next request only confirms that the list has ended.
+    let mut is_probably_complete = false;
     let mut has_reached_total = false;
     progress.begin(kind, None);
     loop {
@@ -38,7 +40,10 @@ pub(super) async fn fetch_all(
         let (page, total) = match page.zip(total) {
             Some(found) => found,
             // Some servers reject a request for a page after the last.
-            None if has_reached_total && matches!(status, 400 | 404) => break,
+            None if is_probably_complete || (has_reached_total && matches!(status, 400 | 404 | 416)) => {
+                print_note(&format!("{address} returned {status} for the page after its last resource"));
+                break;
+            }
             None => return Err(abort(format!("returned {status} without a SCIM list response"))),
         };
         let listed: Vec<&Value> = iter_array(&page, "Resources").collect();
@@ -51,6 +56,7 @@ pub(super) async fn fetch_all(
             .extend(listed.iter().copied().filter(|resource| ids.insert(get_str(resource, "id").to_owned())).cloned());
         progress.advance((resources.len() - before) as u64);
         has_reached_total = resources.len() as u64 >= total;
+        is_probably_complete = has_reached_total && listed.len() < usize::from(args.page_size);
         // Some servers give the size of the page as the total, so that only an empty page marks the end.
         let may_continue = listed.len() as u64 >= total && resources.len() > before;
         if has_reached_total && !may_continue {

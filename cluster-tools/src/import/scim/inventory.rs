@@ -60,13 +60,16 @@ fn is_readable(parent: &str, name: &str, value: &Value) -> bool {
         "schemas"
         | "meta"
         | "parentGroup"
-        | "authorities"
         | "created"
         | "lastModified"
         | "hasProxyCertificate"
         | "proxyExpirationTime" => true,
         "active" | "primary" | "serviceAccount" => {
             value.is_boolean() || value.as_str().is_some_and(|text| text.to_lowercase().parse::<bool>().is_ok())
+        }
+        "authorities" => value.is_array(),
+        _ if KNOWN_ATTRIBUTES.contains(&(name, MULTI_VALUED)) => {
+            value.as_array().is_some_and(|entries| entries.iter().all(|entry| !get_str(entry, "value").is_empty()))
         }
         "name" if parent != "Users" => value.is_string(),
         _ if OBJECTS.contains(&name) => value.is_object(),
@@ -92,7 +95,7 @@ fn collect_unknown(value: &Value, parent: &str, path: &str, unknown: &mut BTreeS
                 collect_unknown(value, known, &format!("{path}{known}."), unknown);
             }
             _ if !prune_empty(&mut value.clone()) => {}
-            Some(known) => drop(unknown.insert(format!("{path}{known}, which has an unexpected type"))),
+            Some(known) => drop(unknown.insert(format!("{path}{known}, which has an unexpected form"))),
             None => drop(unknown.insert(format!("{path}{name}"))),
         }
     }
@@ -133,7 +136,7 @@ mod tests {
         let mut unknown = BTreeSet::new();
         collect_unknown(&user, "Users", "", &mut unknown);
         let names: Vec<_> =
-            unknown.iter().filter_map(|line| line.strip_suffix(", which has an unexpected type")).collect();
+            unknown.iter().filter_map(|line| line.strip_suffix(", which has an unexpected form")).collect();
         assert_eq!((names, unknown.len()), (vec!["active", "name", "roles", &format!("{INDIGO_SCHEMA}.endTime")], 4));
     }
 
@@ -144,7 +147,7 @@ mod tests {
             name in "new[A-Za-z]{1,12}",
             value in prop::sample::select(vec![json!("s3cret"), json!(["s3cret"]), json!({ "a": "s3cret" }), json!(false)]),
         ) {
-            let mut user = json!({ "userName": "kai", "NAME": {}, "emails": [{}], INDIGO_SCHEMA: {}, "ims": [] });
+            let mut user = json!({ "userName": "kai", "NAME": {}, "emails": [{ "value": "a" }], INDIGO_SCHEMA: {}, "ims": [] });
             user.pointer_mut(&pointer).unwrap()[&name] = value;
             let mut plan = ImportPlan::default();
             report(&mut plan, "Users", &[user]);

@@ -9,8 +9,9 @@ use std::path::PathBuf;
 use clap::Args;
 use reqwest::Url;
 use serde_json::{Value, json};
+use woad_admin_api::JsonObject;
 use woad_admin_api::import::{ImportRecordKind, ImportedGroup, ImportedUser};
-use woad_admin_api::user::{Certificate, LinkedAccount, ProviderProtocol, SshKey};
+use woad_admin_api::user::{Certificate, Label, LinkedAccount, ProviderProtocol, SshKey};
 
 use super::plan::{RowRef, is_uuid, parse_typed};
 use super::{ImportPlan, RowVerdict};
@@ -175,6 +176,17 @@ fn add_identities(plan: &mut ImportPlan, row_ref: RowRef<'_>, key: &str, indigo:
     }
 }
 
+fn parse_labels(extension: &Value) -> Result<Vec<JsonObject<Label>>, String> {
+    match (extension, get_attribute(extension, "labels")) {
+        (Value::Null | Value::Object(_), Value::Null | Value::Array(_))
+            if iter_array(extension, "labels").all(Value::is_object) =>
+        {
+            parse_typed(map_entries(extension, "labels", &LABEL_FIELDS))
+        }
+        _ => Err("they are not a list of objects".to_owned()),
+    }
+}
+
 /// Adds the groups, whose names are paths, and any parent groups that the server does not have.
 fn add_groups(plan: &mut ImportPlan, resources: &[Value], key: impl Fn(&str, &str) -> String) {
     let group_path = |group| get_str(group, "displayName").trim_matches('/');
@@ -187,11 +199,11 @@ fn add_groups(plan: &mut ImportPlan, resources: &[Value], key: impl Fn(&str, &st
         let full = group_path(group);
         let id = get_str(group, "id");
         let indigo = get_attribute(group, INDIGO_GROUP_SCHEMA);
-        let labels: Vec<_> = match parse_typed(map_entries(indigo, "labels", &LABEL_FIELDS)) {
+        let labels: Vec<_> = match parse_labels(indigo) {
             Ok(labels) => labels,
             // A label can make a group optional, so its members would gain from losing it.
             Err(reason) => {
-                plan.reject(("Groups", full), format!("one of its labels is invalid: {reason}"));
+                plan.reject(("Groups", full), format!("its labels are invalid: {reason}"));
                 continue;
             }
         };
@@ -255,6 +267,10 @@ pub(crate) async fn build_plan(args: &ImportScimArgs) -> Result<ImportPlan, CliE
     for user in &users {
         let row_ref = ("Users", get_str(user, "userName"));
         let own_id = build_key("person", get_str(user, "id"));
+        if !matches!(get_attribute(user, INDIGO_SCHEMA), Value::Null | Value::Object(_)) {
+            plan.reject(row_ref, "its INDIGO IAM extension is not an object, and may have an end time");
+            continue;
+        }
         if !is_uuid(get_str(user, "id")) {
             plan.report_row(RowVerdict::Altered, row_ref, "gets a new id, because the old one is not a UUID");
         }

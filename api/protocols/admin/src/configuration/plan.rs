@@ -51,16 +51,17 @@ pub(super) fn find_unchanged(
 
 pub(super) fn to_rejection(desired: &DesiredItem, problem: &Problem) -> PlanRejection {
     // These sections refer to groups, clients or realm settings, and are rejected as invalid while those are missing.
-    let has_references =
-        matches!(
-            desired.section,
-            ConfigSection::Settings
-                | ConfigSection::IdentitySources
-                | ConfigSection::ExchangePolicies
-                | ConfigSection::ApplicationPolicies
-                | ConfigSection::ClientClaims
-                | ConfigSection::ScopeClaims
-        ) || ["certificate_host", "workload_issuer"].iter().any(|field| problem.detail().contains(field));
+    let has_references = matches!(
+        desired.section,
+        ConfigSection::Settings
+            | ConfigSection::IdentitySources
+            | ConfigSection::ExchangePolicies
+            | ConfigSection::ApplicationPolicies
+            | ConfigSection::ClientClaims
+            | ConfigSection::ScopeClaims
+    ) || ["certificate_host", "workload_issuer", "keycloak_claims"]
+        .iter()
+        .any(|field| problem.detail().contains(field));
     let is_retryable = problem.status() == StatusCode::NOT_FOUND || desired.fields.is_none() || has_references;
     PlanRejection { detail: problem.detail().to_owned(), retryable: is_retryable }
 }

@@ -75,6 +75,7 @@ impl LdifEntry {
         if name.eq_ignore_ascii_case("dn") && self.has("dn") {
             self.error = Some("it runs into the next entry, so neither is imported: separate them with an empty line");
         }
+        let value = if name.eq_ignore_ascii_case("entryuuid") { value.to_ascii_lowercase() } else { value };
         self.values.entry(name.to_lowercase()).or_default().push(value);
     }
 }

@@ -52,13 +52,16 @@ impl LdifEntry {
     }
 }
 
-/// Returns whether a password is locked in the way of `passwd -l`, by a `!` or `*LK*` before its hash.
+/// Returns whether a password is locked in the way of `passwd -l`: by `!`, `!!` or a marker such as `*LK*`, either alone or
+/// before its hash.
 fn is_locked_hash(password: &str) -> bool {
-    if password == "!" || ["*LK*", "*LOCKED*"].iter().any(|marker| password.starts_with(marker)) {
-        return true;
-    }
-    let after_scheme = password.strip_prefix('{').and_then(|rest| rest.split_once('}'));
-    after_scheme.map_or(password.starts_with("!{") || password.starts_with("!$"), |(_, hash)| hash.starts_with('!'))
+    let after_scheme = password.strip_prefix('{').and_then(|rest| rest.split_once('}')).map(|(_, hash)| hash);
+    let value = after_scheme.unwrap_or(password);
+    let hash = value.trim_start_matches('!');
+    let is_des_hash =
+        hash.len() == 13 && hash.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"./".contains(&byte));
+    let is_hash = after_scheme.is_some() || hash.is_empty() || hash.starts_with(['{', '$', '*']) || is_des_hash;
+    (hash != value && is_hash) || ["*LK*", "*AL*", "*LOCKED*"].iter().any(|marker| value.starts_with(marker))
 }
 
 /// Returns whether a user is locked, and their end time in ms. Returns `None` if one of the values is invalid.
@@ -199,14 +202,20 @@ fn add_group(plan: &mut ImportPlan, (position, name): RowRef<'_>, entry: &LdifEn
 /// # Errors
 /// When the file shows that it is incomplete.
 pub(super) fn add_to_plan(plan: &mut ImportPlan, text: &str) -> Result<(), LdifError> {
-    let entries = entry::parse(text)?;
+    let mut entries = entry::parse(text)?;
+    let mut dns = BTreeSet::new();
+    for entry in entries.iter_mut().filter(|entry| entry.has("dn")) {
+        if !dns.insert(normalise_dn(entry.first_value(&["dn"]))) {
+            entry.error = entry.error.or(Some("an earlier entry has the same DN"));
+        }
+    }
     if !text.trim_end_matches(' ').ends_with('\n') {
         let reason = "has no line end, so the file may be truncated: check its last entry";
         plan.report_row(RowVerdict::Urgent, ("the last line", ""), reason);
     }
     let mut members = MemberIndex::default();
     for entry in &entries {
-        members.by_name.insert(normalise_dn(entry.first_value(&["dn"])), entry);
+        members.by_name.entry(normalise_dn(entry.first_value(&["dn"]))).or_insert(entry);
         // `memberUid` refers to users by user name.
         members.by_name.entry(normalise_dn(entry.user_name())).or_insert(entry);
         let gid = entry.first_value(&["gidnumber"]).trim();
@@ -277,6 +286,9 @@ mod tests {
             ("userPassword: {CRYPT}!$6$x", Some((true, None))),
             ("userPassword: !{SSHA}x", Some((true, None))),
             ("userPassword: *LK*$6$x", Some((true, None))),
+            ("userPassword: {crypt}*LK*", Some((true, None))),
+            ("userPassword: !!$6$x", Some((true, None))),
+            ("userPassword: !abcdefghij./1", Some((true, None))),
             ("userPassword: !plain\nshadowExpire: -1", Some((false, None))),
             ("nsRoleDN: cn=nsManagedDisabledRole,dc=lab", Some((true, None))),
             ("accountExpires: 140000000000000000\nshadowExpire: 100 ", Some((false, Some(100 * DAY_MS)))),

@@ -5,6 +5,7 @@
 
 mod attribute_usage;
 mod merge;
+mod restrictions;
 mod standard;
 mod translate;
 
@@ -19,7 +20,8 @@ use super::{array_field, get_bool, get_field, get_str, is_set};
 use crate::import::RowVerdict;
 pub(super) use attribute_usage::AttributeUsage;
 use merge::MergedClaims;
-use standard::{MapperKind, StandardClaims};
+use restrictions::{ClaimRelease, StandardClaims};
+use standard::MapperKind;
 
 const ACCESS_TOKEN: &str = "access_token";
 const INTROSPECTION: &str = "introspection";
@@ -52,6 +54,8 @@ pub(super) struct TranslatedMappers<'a> {
     pub(super) claims: Vec<(String, SetClaimRequest)>,
     /// The audiences, each with the scope that a token needs for it.
     pub(super) audiences: BTreeSet<(Option<&'a str>, &'a str)>,
+    /// The other clients whose roles a mapper puts in `resource_access`.
+    pub(super) role_owners: Vec<&'a str>,
 }
 
 /// The state of translating one client's mappers.
@@ -105,9 +109,6 @@ impl<'a> MapperTranslator<'a, '_> {
             if value.path.len() > MAX_CLAIM_DEPTH {
                 return Err(format!("its claim is nested more than {MAX_CLAIM_DEPTH} levels deep"));
             }
-            if value.path.first().is_some_and(|name| standard::ROLE_CLAIMS.contains(&name.as_str())) {
-                return Err("only the standard mappers can set realm_access and resource_access".to_owned());
-            }
             let mut destinations = list_destinations(get_field(mapper, "config"));
             let is_for_services = |destination: &&str| [ACCESS_TOKEN, INTROSPECTION].contains(destination);
             if value.path.first().is_some_and(|name| name == "groups") && destinations.iter().any(is_for_services) {
@@ -139,11 +140,22 @@ impl<'a> MapperTranslator<'a, '_> {
                 return self.report(RowVerdict::Altered, reason);
             }
             MapperKind::Standard(claim) => {
-                self.standard_claims.add(
-                    claim,
-                    scope.and_then(AssignedScope::to_condition),
-                    &list_destinations(config),
+                let release = ClaimRelease {
+                    destinations: list_destinations(config),
+                    scope: scope.and_then(AssignedScope::to_condition),
+                    role_owner: get_str(config, "usermodel.clientRoleMapping.clientId"),
+                };
+                self.standard_claims.add(claim, release);
+            }
+            MapperKind::Custom
+                if standard::ROLE_CLAIMS
+                    .iter()
+                    .any(|claim| get_str(config, "claim.name").split('.').next() == Some(claim)) =>
+            {
+                let reason = format!(
+                    "tokens lack the claims of {label}, because Woad puts only the user's unchanged roles there"
                 );
+                return self.report(RowVerdict::Urgent, reason);
             }
             MapperKind::Custom if get_str(mapper, "protocolMapper") == "oidc-audience-mapper" => {
                 self.add_audience(config, scope, &label);
@@ -213,6 +225,12 @@ pub(super) fn translate_all<'a>(
     let scopes = context.scopes.held.iter().filter(|scope| get_str(scope.definition, "protocol") != "saml");
     scopes.clone().for_each(|scope| translator.add_scope(scope));
     scopes.for_each(|scope| translator.report_additional_claims(scope));
+    for claim in translator.standard_claims.list_inexact(context).collect::<Vec<_>>() {
+        let reason = format!(
+            "ID tokens and userinfo may have other roles in {claim} than in Keycloak: check with woadctl explain token"
+        );
+        translator.report(RowVerdict::Urgent, reason);
+    }
     let MapperTranslator { claims, standard_claims, mut audiences, .. } = translator;
     let mut restrictions = standard_claims.to_restrictions(context);
     restrictions.retain(|(name, _)| !claims.contains(name));
@@ -224,5 +242,11 @@ pub(super) fn translate_all<'a>(
         audiences.insert((None, context.client_id));
     }
     let restrictions = restrictions.into_iter().map(|(name, definition)| (name.to_owned(), definition));
-    TranslatedMappers { claims: restrictions.chain(definitions).collect(), audiences }
+    let role_owners =
+        context.other_clients_with_roles.iter().copied().filter(|other| standard_claims.releases_roles_of(other));
+    TranslatedMappers {
+        claims: restrictions.chain(definitions).collect(),
+        audiences,
+        role_owners: role_owners.collect(),
+    }
 }

@@ -11,6 +11,7 @@ use super::{access_lists, forward_auth, put, registration, role_audiences, workl
 use crate::access::{self, Caller, PrivilegeHolder};
 use crate::ids::ClientId;
 use crate::realms::realm::Realms;
+use crate::tokens::custom_claim;
 use crate::{TxResult, fail};
 
 /// Updates a client's fields. If the new authentication method needs a secret and the old one did not, the client has
@@ -53,6 +54,10 @@ pub fn update(
     }
     if let Err(reason) = forward_auth::validate_added_origins(tx, id, &stored.row.forward_auth_origins, &row)? {
         return fail(ClientOperationError::Other(InvalidClientError { field: "forward_auth_origins", reason }));
+    }
+    if stored.row.keycloak_claims && !row.keycloak_claims && custom_claim::needs_keycloak_claims(tx, &realm.key, id)? {
+        let reason = "the client's custom claims realm_access, resource_access or roles need it: delete them first";
+        return fail(ClientOperationError::Other(InvalidClientError { field: "keycloak_claims", reason }));
     }
     if let Err(invalid) = role_audiences::validate(tx, &realm.key, patch)? {
         return fail(ClientOperationError::Other(invalid));

@@ -14,6 +14,8 @@ pub enum CustomClaimError {
     ReservedName(String),
     #[error("other services trust the claim {0}, so it can be replaced only in id_token and userinfo")]
     ProtectedName(String),
+    #[error("the claim {0} is reserved, except for a client with keycloak_claims")]
+    NeedsKeycloakClaims(String),
     #[error("type: {0:?} is not string, number, boolean, list or object")]
     UnknownType(String),
     #[error("destinations: {0:?} is not access_token, id_token, userinfo or introspection")]
@@ -48,6 +50,7 @@ impl ClassifiedError for CustomClaimError {
             Self::InvalidName
             | Self::ReservedName(_)
             | Self::ProtectedName(_)
+            | Self::NeedsKeycloakClaims(_)
             | Self::UnknownType(_)
             | Self::UnknownDestination(_)
             | Self::InvalidExpression(_) => (ErrorClass::Invalid, "invalid-claim"),

@@ -9,11 +9,11 @@ use super::definition::{self, ClaimDefinition};
 use super::error::CustomClaimError;
 use super::limits::{MAX_CLAIMS_PER_OWNER, MAX_CLIENTS_WITH_CLAIMS};
 use super::literals::find_tests;
-use super::names::RolesClaimPolicy;
+use super::names::{self, RolesClaimPolicy};
 use super::record::{self, CLIENT_KIND, ClaimOwner, ClaimSet, ClaimSets, ClaimSetsOfKind, SCOPE_KIND};
 use crate::access::{self, Caller, Permission};
 use crate::clients::client::{self, Clients};
-use crate::ids::{GroupId, RealmId};
+use crate::ids::{ClientId, GroupId, RealmId};
 use crate::realms::realm::{self, Realms};
 use crate::references::ReferenceTarget;
 use crate::tokens::realm_scope;
@@ -196,6 +196,14 @@ pub fn list_owners(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result
 /// Lists the names of the claims that are deleted with a client or scope.
 pub(crate) fn list_names(read: &impl Read, realm: &RealmId, owner: &ClaimOwner) -> Result<Vec<String>, AbortError> {
     Ok(load(read, realm, owner)?.claims.into_keys().collect())
+}
+
+/// Returns whether a client has a claim that only a client with Keycloak's claims may have.
+pub(crate) fn needs_keycloak_claims(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<bool, AbortError> {
+    let claims = load(read, realm, &ClaimOwner::Client(client.clone()))?.claims;
+    Ok(claims
+        .iter()
+        .any(|(name, claim)| names::validate(name, claim.destinations, RolesClaimPolicy::Protected).is_err()))
 }
 
 /// Lists the groups and roles that expressions test for, each with the claim's owner and name.

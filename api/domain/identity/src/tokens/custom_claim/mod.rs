@@ -26,7 +26,7 @@ pub use limits::{
     EXPRESSION_FUEL, MAX_CLAIMS_PER_OWNER, MAX_CLIENTS_WITH_CLAIMS, MAX_EXPRESSION_BYTES, MAX_VALUE_BYTES,
 };
 pub use manage::{delete, list, list_owners, set};
-pub(crate) use manage::{delete_all, list_names, list_targets};
+pub(crate) use manage::{delete_all, list_names, list_targets, needs_keycloak_claims};
 pub(crate) use names::ROLE_FILTERS;
 pub use record::ClaimOwner;
 #[cfg(test)]

@@ -32,8 +32,11 @@ pub(super) fn validate(name: &str, destinations: u32, policy: RolesClaimPolicy) 
     {
         return Err(CustomClaimError::InvalidName);
     }
-    if policy == RolesClaimPolicy::Keycloak && ROLE_FILTERS.contains(&name) {
-        return Ok(());
+    if ROLE_FILTERS.contains(&name) {
+        return match policy {
+            RolesClaimPolicy::Keycloak => Ok(()),
+            RolesClaimPolicy::Protected => Err(CustomClaimError::NeedsKeycloakClaims(name.to_owned())),
+        };
     }
     let folded = name.to_ascii_lowercase();
     if folded.starts_with("wlcg.") || RESERVED.split(' ').any(|reserved| reserved == folded) {

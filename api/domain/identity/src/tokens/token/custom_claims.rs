@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::{Map, Value};
 
 use super::profile::JwtProfile;
-use super::roles::{TokenRoles, retain_common};
+use super::roles::TokenRoles;
 use super::scope_evaluation::current_user_scopes;
 use super::user_claims::{ROLES, TokenUser};
 use super::verify::VerifiedToken;
@@ -83,11 +83,31 @@ impl ComputedClaim {
         custom_claim::ROLE_FILTERS.contains(&self.name.as_str())
     }
 
-    /// Keeps only those roles of the standard claim that this claim lists too.
+    /// Keeps only those roles of the standard claim that this claim allows.
     fn filter_roles(&self, out: &mut Map<String, Value>) {
-        let mut standard = Map::from_iter(out.remove_entry(&self.name));
-        retain_common(&mut standard, &Map::from_iter(self.value.clone().map(|value| (self.name.clone(), value))));
-        out.extend(standard);
+        let filter = self.value.as_ref().unwrap_or(&Value::Null);
+        if out.get_mut(&self.name).is_some_and(|standard| !narrow(standard, filter)) {
+            out.remove(&self.name);
+        }
+    }
+}
+
+/// Removes everything from `value` that `filter` does not have too, and returns whether anything is left. In the filter,
+/// `true` allows a whole value, and a member `*` that is `true` allows all members.
+fn narrow(value: &mut Value, filter: &Value) -> bool {
+    if *filter == true || filter.get("*") == Some(&Value::Bool(true)) {
+        return true;
+    }
+    match (value, filter) {
+        (Value::Array(items), Value::Array(allowed)) => {
+            items.retain(|item| allowed.contains(item));
+            !items.is_empty()
+        }
+        (Value::Object(members), Value::Object(allowed)) => {
+            members.retain(|name, member| allowed.get(name).is_some_and(|filter| narrow(member, filter)));
+            !members.is_empty()
+        }
+        _ => false,
     }
 }
 

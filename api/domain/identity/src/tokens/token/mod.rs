@@ -9,6 +9,7 @@ mod access_token;
 mod act;
 mod active;
 mod client_and_user_checks;
+mod client_profile;
 mod custom_claims;
 mod effective_scopes;
 mod explain;

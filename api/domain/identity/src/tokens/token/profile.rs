@@ -2,8 +2,6 @@
 
 use raft_store_core::AbortError;
 
-use crate::clients::client::Client;
-use crate::realms::realm::Realm;
 use crate::tokens::scope::ScopeList;
 
 /// The audience of a WLCG token for which none was requested: every service of the infrastructure.
@@ -59,18 +57,6 @@ impl JwtProfile {
         Self::ALL.into_iter().find(|profile| profile.stored() == value).ok_or_else(|| AbortError::corrupt("profile"))
     }
 
-    /// Returns the profile of a client's tokens. `client_scopes` are the client's scopes, which callers have parsed.
-    ///
-    /// # Errors
-    /// When the realm's record holds a value this version does not know.
-    pub fn for_client(client: &Client, client_scopes: &ScopeList, realm: &Realm) -> Result<Self, AbortError> {
-        Ok(if client.keycloak_claims {
-            Self::KcStandard
-        } else {
-            Self::choose(client_scopes, realm.default_profile()?)
-        })
-    }
-
     /// Returns whether tokens have realm roles, and list roles in `realm_access` and `resource_access`.
     #[must_use]
     pub const fn has_keycloak_roles(self) -> bool {
@@ -78,7 +64,7 @@ impl JwtProfile {
     }
 
     /// Chooses the profile that a client's scopes name, if they name exactly one, or else the realm's default.
-    fn choose(client: &ScopeList, default: Self) -> Self {
+    pub(super) fn choose(client: &ScopeList, default: Self) -> Self {
         let mut profiles = Self::ALL.into_iter().filter(|profile| client.has(profile.name()));
         match (profiles.next(), profiles.next()) {
             (Some(profile), None) => profile,

@@ -136,7 +136,7 @@ pub(super) fn current_role_claims(
 }
 
 /// Retains in `now` only what `issued` also contains.
-pub(super) fn retain_common(now: &mut Map<String, Value>, issued: &Map<String, Value>) {
+fn retain_common(now: &mut Map<String, Value>, issued: &Map<String, Value>) {
     now.retain(|name, value| match (value, issued.get(name)) {
         (Value::Array(now), Some(Value::Array(issued))) => {
             now.retain(|role| issued.contains(role));
