@@ -59,9 +59,10 @@ impl ImportStage {
             ImportRecordKind::Application(_) | ImportRecordKind::GroupRequest { .. } => (15, "requests", true),
             ImportRecordKind::PairwiseSubject { .. } => (16, "pairwise subjects", false),
             ImportRecordKind::Approval(_) => (17, "approvals", false),
-            ImportRecordKind::AppRole { .. } => (18, "roles of applications", true),
-            ImportRecordKind::AppRoleHolder { .. } => (19, "holders of roles", false),
-            ImportRecordKind::Claim { .. } => (20, "custom claims", true),
+            // Some claims withhold roles, so they must exist before any user has one.
+            ImportRecordKind::Claim { .. } => (18, "custom claims", true),
+            ImportRecordKind::AppRole { .. } => (19, "roles of applications", true),
+            ImportRecordKind::AppRoleHolder { .. } => (20, "holders of roles", false),
             ImportRecordKind::RefreshToken(_) => (21, "refresh tokens", false),
         };
         Self { order, depth, kind, sequential }

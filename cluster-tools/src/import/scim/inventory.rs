@@ -12,7 +12,8 @@ use crate::import::plan::prune_empty;
 const MULTI_VALUED: &str = "value type primary display";
 const REFERENCE: &str = "value type display displayName $ref";
 
-/// The attributes that are imported, reported elsewhere, or only describe others, by the name of their resource type or parent attribute.
+/// The attributes that are imported, reported elsewhere, or only describe others, by the name of their resource type
+/// or parent attribute.
 const KNOWN_ATTRIBUTES: [(&str, &str); 21] = [
     (
         "Users",

@@ -52,8 +52,8 @@ impl LdifEntry {
     }
 }
 
-/// Returns whether a password is locked in the way of `passwd -l`: by `!`, `!!` or a marker such as `*LK*`, either alone or
-/// before its hash.
+/// Returns whether a password is locked in the way of `passwd -l`: by `!`, `!!` or a marker such as `*LK*`, either
+/// alone or before its hash.
 fn is_locked_hash(password: &str) -> bool {
     let after_scheme = password.strip_prefix('{').and_then(|rest| rest.split_once('}')).map(|(_, hash)| hash);
     let value = after_scheme.unwrap_or(password);

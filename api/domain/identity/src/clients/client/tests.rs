@@ -26,6 +26,7 @@ fn declared_fields_are_stored_and_returned() {
             FieldType::Text("SCOPES") => json!("openid"),
             FieldType::Texts("FIELD") => json!(["scope"]),
             FieldType::Texts("CLIENT") => json!(["*"]),
+            FieldType::Texts("SCOPE=AUDIENCE") => json!(["openid=api"]),
             FieldType::Text(_) => json!("https://a.example/"),
             FieldType::Texts(_) => json!(["https://a.example/cb"]),
         };
