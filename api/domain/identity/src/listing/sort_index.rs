@@ -37,11 +37,32 @@ impl KeyInclusion {
 }
 
 /// The values by which a resource is sorted. A resource without any sorts last.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct SortValues<'a> {
     is_none: bool,
     primary: &'a [u8],
     secondary: &'a [u8],
+}
+
+impl Ord for SortValues<'_> {
+    fn cmp(&self, other: &Self) -> Ordering {
+        self.is_none
+            .cmp(&other.is_none)
+            .then_with(|| compare_values(self.primary, other.primary))
+            .then_with(|| compare_values(self.secondary, other.secondary))
+    }
+}
+
+impl PartialOrd for SortValues<'_> {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+/// Compares two values in byte order, without calling `memcmp` if one is empty. A missing value is an empty slice whose
+/// address is not mapped, and glibc's AVX-512 `memcmp` is many times slower for such an address.
+fn compare_values(left: &[u8], right: &[u8]) -> Ordering {
+    if left.is_empty() || right.is_empty() { left.len().cmp(&right.len()) } else { left.cmp(right) }
 }
 
 impl<'a> SortValues<'a> {
