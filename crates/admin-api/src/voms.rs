@@ -44,8 +44,8 @@ fields! {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "CreateVo")]
 pub struct CreateVoRequest {
-    /// The VO name: dot-separated labels of lower-case letters, digits, underscores and hyphens. The realm's top-level
-    /// group of this name holds the VO's members.
+    /// The VO name: dot-separated labels of letters, digits, underscores and hyphens. The realm's top-level group of
+    /// exactly this name holds the VO's members.
     pub name: String,
     /// The host name by which clients and sites know the VO.
     pub host: String,

@@ -91,12 +91,12 @@ id!(
     }
 );
 id!(
-    /// The VOMS name of a virtual organisation: dot-separated labels of lower-case letters, digits, underscores and
-    /// hyphens, none starting with a hyphen, at most [`MAX_VO_NAME`] characters.
+    /// The VOMS name of a virtual organisation: dot-separated labels of letters, digits, underscores and hyphens, none
+    /// starting with a hyphen, at most [`MAX_VO_NAME`] characters. FQANs keep its letter case.
     VoName,
     "name of a virtual organisation",
     |text| {
-        let rest = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"-_".contains(&byte);
+        let rest = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
         let label = |label: &str| label.starts_with(|first| first != '-') && label.bytes().all(rest);
         text.len() <= MAX_VO_NAME && text.split('.').all(label)
     }
@@ -239,12 +239,12 @@ mod tests {
     #[test]
     fn names_of_organisations_are_labels_between_dots() {
         let longest = "v".repeat(MAX_VO_NAME);
-        for good in ["cms", "test.vo", "vo.cta.in2p3.fr", "a", "a-", "x-1.y", "test_0", "vo.0", "1a", longest.as_str()]
+        for good in ["CMS", "test.vo", "vo.cta.in2p3.fr", "a", "a-", "x-1.y", "test_0", "vo.0", "1a", longest.as_str()]
         {
             assert!(VoName::parse(good).is_ok(), "{good}");
         }
         let long = "v".repeat(MAX_VO_NAME + 1);
-        for bad in ["", "CMS", ".a", "a.", "a..b", "-a", "a/b", "a b", "ä", "a\0", long.as_str()] {
+        for bad in ["", ".a", "a.", "a..b", "-a", "a/b", "a b", "ä", "a\0", long.as_str()] {
             assert!(VoName::parse(bad).is_err(), "{bad:?}");
         }
     }

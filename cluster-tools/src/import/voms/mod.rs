@@ -215,7 +215,8 @@ fn add_administrators(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
             .unwrap_or_else(|| vo.find_holder(row_ref.1, vo.issuer(admin.text("ca"))).into_iter().collect());
         let is_root = groups.contains(&format!("/{}", vo.name));
         if !rows.is_empty() && users.is_empty() {
-            plan.reject(row_ref, "no user has this certificate or this role");
+            let is_fqan = row_ref.1.split('/').nth(1) == Some(vo.name);
+            plan.reject(row_ref, if is_fqan { "no user has this FQAN" } else { "no user has this certificate" });
         } else if !is_root && rows.iter().any(|permission| !is_full(&permission)) {
             plan.reject(row_ref, "partial permissions on a group have no equivalent in Woad");
         }
@@ -302,7 +303,8 @@ pub(crate) fn build_plan(
     let vo = VomsDatabase {
         dump,
         name: name.ok_or_else(|| {
-            CliError::Aborted("the dump has no users or no groups: was it created with --no-data?".to_owned())
+            let missing = if root.is_some() { "users" } else { "root group" };
+            CliError::Aborted(format!("the dump has no {missing}: was it created with --no-data?"))
         })?,
         users: dump.index_by("usr", "userid"),
         cas: dump.index_by("ca", "cid"),
@@ -313,11 +315,6 @@ pub(crate) fn build_plan(
         now_ms,
     };
     let mut plan = ImportPlan::default();
-    if vo.name.contains(|character: char| character.is_ascii_uppercase()) {
-        let reason =
-            "has capitals in its name, which Woad does not allow in a VO, so it cannot issue attribute certificates";
-        plan.report_row(RowVerdict::Urgent, ("the VO", vo.name), reason);
-    }
     let aup_version = users::add_aup(&mut plan, &vo, args)?;
     users::add_users(&mut plan, &vo, args, users_by_label, aup_version);
     add_groups(&mut plan, &vo);

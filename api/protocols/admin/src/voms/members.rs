@@ -11,7 +11,7 @@ use woad_identity::UserId;
 use woad_identity::protocols::voms::{self, Fqan, FqanKind, FqanRequest, GroupExplanation};
 use woad_identity::users::user::CertificateIdentity;
 
-use super::{load_vo, parse_vo_name};
+use super::{load_vo, resolve_vo_name};
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
 use crate::path::{UserPath, VoPath};
 use crate::users::UserRef;
@@ -44,7 +44,7 @@ pub(crate) struct VoMemberPage {
 
 /// Handles `GET /v1/realms/{realm}/vos/{vo}/members`.
 pub(crate) async fn list_members(call: AdminCall<EmptyBody, VoPath>) -> Result<Json<VoMemberPage>, Problem> {
-    let name = parse_vo_name(&call.path)?;
+    let name = resolve_vo_name(&call, &call.path).await?;
     let after = parse_cursor(&call)?;
     let count = call.page_size(MAX_PAGE)?;
     let fqan = call.query_param("fqan").map(Fqan::parse).transpose();

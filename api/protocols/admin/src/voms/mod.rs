@@ -29,10 +29,13 @@ fn vo_not_found() -> Problem {
     not_found("VO", "no-such-vo")
 }
 
-/// Parses the VO name, which is the second path parameter. VO names are lower case, so the parameter is
-/// case-insensitive.
-fn parse_vo_name(path: &VoPath) -> Result<VoName, Problem> {
-    VoName::parse(&path.vo.to_ascii_lowercase()).map_err(|_| vo_not_found())
+/// Returns the stored spelling of the VO name in the path, which may be in any letter case.
+async fn resolve_vo_name(call: &ClusterCall, path: &VoPath) -> Result<VoName, Problem> {
+    call.read(|view| {
+        let realm = call.load_realm(view)?.key;
+        Ok(voms::find_ignoring_case(view, &realm, &path.vo)?.ok_or_else(vo_not_found)?.key.1)
+    })
+    .await
 }
 
 fn load_vo(read: &impl Read, realm: &RealmId, name: &VoName) -> Result<StoredRecord<Vos>, HandlerError<Problem>> {
@@ -66,7 +69,7 @@ fn apply_settings(settings: &mut VoSettings, new: &woad_admin_api::voms::VoSetti
 pub(crate) async fn create(call: AdminCall<CreateVoRequest>) -> Result<CreatedResponse<VoView>, Problem> {
     let realm = call.realm_id()?;
     let body = &call.body;
-    let rule = "name must be dot-separated labels of lower-case letters, digits, underscores and inner hyphens";
+    let rule = "name must be dot-separated labels of letters, digits, underscores and inner hyphens";
     let name = VoName::parse(&body.name).map_err(|_| bad_request(rule).with_kind("invalid-vo"))?;
     let mut settings = VoSettings::new(&body.host, body.port);
     apply_settings(&mut settings, &body.settings.0);
@@ -120,12 +123,12 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListVosResponse>, Probl
 
 /// Handles `GET /v1/realms/{realm}/vos/{vo}`.
 pub(crate) async fn show(call: AdminCall<EmptyBody, VoPath>) -> Result<Json<VoView>, Problem> {
-    load_view(&call, &parse_vo_name(&call.path)?, call.freshness()).await.map(Json)
+    load_view(&call, &resolve_vo_name(&call, &call.path).await?, call.freshness()).await.map(Json)
 }
 
 /// Handles `PATCH /v1/realms/{realm}/vos/{vo}`.
 pub(crate) async fn update(call: AdminCall<UpdateVoRequest, VoPath>) -> Result<Json<VoView>, Problem> {
-    let name = parse_vo_name(&call.path)?;
+    let name = resolve_vo_name(&call, &call.path).await?;
     let if_revision = call.if_match()?;
     let body = &call.body;
     let result = call.transact(|tx| {
@@ -144,7 +147,7 @@ pub(crate) async fn update(call: AdminCall<UpdateVoRequest, VoPath>) -> Result<J
 
 /// Handles `DELETE /v1/realms/{realm}/vos/{vo}`.
 pub(crate) async fn delete(call: AdminCall<EmptyBody, VoPath>) -> Result<(), Problem> {
-    let name = parse_vo_name(&call.path)?;
+    let name = resolve_vo_name(&call, &call.path).await?;
     let if_revision = call.if_match()?;
     let deleted = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;

@@ -14,7 +14,7 @@ use woad_identity::transaction_step::TransactionStep;
 use woad_identity::{DomainError, VoName};
 
 use super::view::VoView;
-use super::{load_view, parse_vo_name};
+use super::{load_view, resolve_vo_name};
 use crate::call::{AdminCall, ClusterCall, bad_request};
 use crate::path::VoPath;
 
@@ -68,7 +68,7 @@ pub(crate) struct RequestCertificateResponse {
 pub(crate) async fn request_certificate(
     call: AdminCall<CreateCsrRequest, VoPath>,
 ) -> Result<Json<RequestCertificateResponse>, Problem> {
-    let name = parse_vo_name(&call.path)?;
+    let name = resolve_vo_name(&call, &call.path).await?;
     let subject = parse_subject(&call.body.subject)?;
     let new = if call.body.new_key { Some(generate_key().await?) } else { None };
     let result = create_certificate_request(&call, &name, subject.as_ref(), new.as_ref()).await?;
@@ -77,7 +77,7 @@ pub(crate) async fn request_certificate(
 
 /// Handles `POST /v1/realms/{realm}/vos/{vo}/certificate`.
 pub(crate) async fn import(call: AdminCall<ImportCertificateRequest, VoPath>) -> Result<Json<VoView>, Problem> {
-    let name = parse_vo_name(&call.path)?;
+    let name = resolve_vo_name(&call, &call.path).await?;
     let key = call.body.key.as_ref().map(|key| key.0.as_str());
     let files = SignerFiles::from_pem(&call.body.certificate, key).map_err(to_problem)?;
     let result = call.transact(|tx| {
@@ -97,7 +97,7 @@ pub(crate) async fn import(call: AdminCall<ImportCertificateRequest, VoPath>) ->
 
 /// Handles `POST /v1/realms/{realm}/vos/{vo}/switch`.
 pub(crate) async fn switch(call: AdminCall<EmptyBody, VoPath>) -> Result<Json<VoView>, Problem> {
-    let name = parse_vo_name(&call.path)?;
+    let name = resolve_vo_name(&call, &call.path).await?;
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         Ok(voms::switch_signer(tx, &realm, &name, &call.caller).into_result()?)

@@ -91,6 +91,16 @@ async fn imported_certificate_of_a_previous_server_keeps_signing() {
 }
 
 #[tokio::test]
+async fn name_keeps_its_capitals_and_is_found_in_any_case() {
+    let node = setup_migrated_vo().await;
+    let created =
+        node.post("/v1/realms/vo/vos", &json!({"name": "LSST.dev", "host": HOST, "port": 1}).to_string()).await;
+    assert_eq!(created.status, 201);
+    assert_eq!(node.get("/v1/realms/vo/vos/lsst.DEV").await.json()["name"], "LSST.dev");
+    assert_eq!(node.call("DELETE", "/v1/realms/vo/vos/lsst.dev", &[], "").await.status, 204);
+}
+
+#[tokio::test]
 async fn invalid_requests_are_rejected_with_a_reason() {
     let node = setup_migrated_vo().await;
     let vo_body = |name: &str, port: u16| json!({"name": name, "host": HOST, "port": port});
@@ -101,7 +111,8 @@ async fn invalid_requests_are_rejected_with_a_reason() {
     for (body, status, kind, message) in [
         (vo_body("test.vo", 1), 409, "exists", "with this name"),
         (vo_body("other", 15000), 409, "port-taken", "each needs its own"),
-        (vo_body("Other", 1), 400, "invalid-vo", "lower-case"),
+        (vo_body("Test.VO", 1), 409, "exists", "with this name"),
+        (vo_body("an other", 1), 400, "invalid-vo", "dot-separated"),
         (merge_fields(vo_body("other", 1), json!({"host": "a b"})), 400, "invalid-vo", "host"),
         (
             merge_fields(vo_body("other", 1), json!({"settings": {"max_lifetime_seconds": 1}})),

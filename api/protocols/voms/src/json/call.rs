@@ -11,7 +11,7 @@ use woad_http::{
 };
 use woad_identity::access::{self, Permission, ReadAccess};
 use woad_identity::protocols::voms::{self, Vos};
-use woad_identity::{Caller, RealmId, VoName};
+use woad_identity::{Caller, RealmId};
 
 use super::error::JsonApiError;
 
@@ -66,11 +66,9 @@ impl VoCall {
         + Send
         + Sync,
     ) -> Result<A, JsonApiError> {
-        // VO names are all lower case, so the name in the path can be matched case-insensitively.
-        let name = VoName::parse(&self.vo.to_ascii_lowercase()).ok();
         let load = |view: &View<'_>| {
             let read_access = access::authorize_read(view, &self.realm, &self.caller, Permission::ReadVos)?;
-            let vo = name.as_ref().map(|name| voms::get(view, &self.realm, name)).transpose()?.flatten();
+            let vo = voms::find_ignoring_case(view, &self.realm, &self.vo)?;
             vo.map_or_else(
                 || Ok(Err(not_found("This realm has no such VO", "no-such-vo"))),
                 |vo| read(view, read_access, &vo),

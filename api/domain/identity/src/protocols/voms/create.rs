@@ -20,7 +20,7 @@ pub enum CreateVoError {
     /// The realm does not exist.
     #[error("no such realm")]
     RealmNotFound,
-    /// A VO with this name already exists, possibly in another realm.
+    /// A VO with this name already exists, possibly in another realm or another letter case.
     #[error("a VO with this name exists in this cluster")]
     AlreadyExists,
     /// Another VO has this port.
@@ -31,8 +31,8 @@ pub enum CreateVoError {
     TooMany,
     /// Nodes of the previous release cannot read a VO with this name.
     #[error(
-        "a name with an underscore, or with a label that begins with a digit, is not available until the cluster's \
-         upgrade is finalised"
+        "a name with a capital, an underscore, or a label that begins with a digit is not available until the \
+         cluster's upgrade is finalised"
     )]
     UpgradeNotFinalised,
     /// A setting has an invalid value.
@@ -68,11 +68,18 @@ pub fn create(
     if realm::get(tx, realm)?.is_none() {
         return fail(CreateVoError::RealmNotFound);
     }
-    let is_new_label = |label: &str| label.contains('_') || label.starts_with(|first: char| first.is_ascii_digit());
+    let is_new_label = |label: &str| {
+        label.contains(|c: char| c == '_' || c.is_ascii_uppercase())
+            || label.starts_with(|first: char| first.is_ascii_digit())
+    };
     if tx.level() < raft_store_core::ClusterLevel::RELEASE_0_4 && name.as_str().split('.').any(is_new_label) {
         return fail(CreateVoError::UpgradeNotFinalised);
     }
-    if super::list(tx)?.len() >= MAX_VOS {
+    let existing = super::list(tx)?;
+    if existing.iter().any(|vo| vo.key.1.as_str().eq_ignore_ascii_case(name.as_str())) {
+        return fail(CreateVoError::AlreadyExists);
+    }
+    if existing.len() >= MAX_VOS {
         return fail(CreateVoError::TooMany);
     }
     let settings = match settings.validate() {

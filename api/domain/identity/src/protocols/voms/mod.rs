@@ -65,6 +65,18 @@ pub fn get(read: &impl Read, realm: &RealmId, name: &VoName) -> Result<Option<St
     read.get::<Vos>(&(realm.clone(), name.clone()))
 }
 
+/// Finds a realm's VO by a name in any letter case. No two VOs differ only in case.
+///
+/// # Errors
+/// When storage fails.
+pub fn find_ignoring_case(
+    read: &impl Read,
+    realm: &RealmId,
+    name: &str,
+) -> Result<Option<StoredRecord<Vos>>, AbortError> {
+    Ok(list(read)?.into_iter().find(|vo| vo.key.0 == *realm && vo.key.1.as_str().eq_ignore_ascii_case(name)))
+}
+
 /// Finds the VO with this name in any realm. VO names are unique across realms.
 ///
 /// # Errors
