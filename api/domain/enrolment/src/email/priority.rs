@@ -24,6 +24,7 @@ impl EmailKind {
             | Self::RegistrationPossibleDuplicate
             | Self::GroupApproved
             | Self::GroupRejected
+            | Self::DeletionRequested
             | Self::DeletionApproved
             | Self::DeletionRejected
             | Self::Invitation
@@ -39,7 +40,6 @@ impl EmailKind {
             | Self::AccountResumed
             | Self::AccountTypeChanged
             | Self::ClientStatusChanged
-            | Self::DeletionRequested
             | Self::RequestsWaiting => Priority::Notice,
             Self::AccountInGrace
             | Self::AccountUnused
