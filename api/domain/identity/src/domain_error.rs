@@ -28,6 +28,11 @@ pub trait ClassifiedError: std::error::Error {
     fn field(&self) -> Option<&'static str> {
         None
     }
+
+    /// Returns whether an invalid value becomes valid when another record changes, so that a plan may retry it.
+    fn depends_on_other_record(&self) -> bool {
+        false
+    }
 }
 
 /// A type-erased domain error, which a protocol maps to its own response.
@@ -40,6 +45,8 @@ pub struct DomainError {
     pub code: &'static str,
     /// The SCIM name of the invalid field.
     pub field: Option<&'static str>,
+    /// See [`ClassifiedError::depends_on_other_record`].
+    pub depends_on_other_record: bool,
     message: String,
 }
 
@@ -62,6 +69,12 @@ impl DomainError {
 impl<R: ClassifiedError> From<R> for DomainError {
     fn from(error: R) -> Self {
         let (class, code) = error.kind();
-        Self { class, code, field: error.field(), message: error.to_string() }
+        Self {
+            class,
+            code,
+            field: error.field(),
+            depends_on_other_record: error.depends_on_other_record(),
+            message: error.to_string(),
+        }
     }
 }

@@ -59,9 +59,7 @@ pub(super) fn to_rejection(desired: &DesiredItem, problem: &Problem) -> PlanReje
             | ConfigSection::ApplicationPolicies
             | ConfigSection::ClientClaims
             | ConfigSection::ScopeClaims
-    ) || ["certificate_host", "workload_issuer", "keycloak_claims"]
-        .iter()
-        .any(|field| problem.detail().contains(field));
+    ) || problem.depends_on_other_record();
     let is_retryable = problem.status() == StatusCode::NOT_FOUND || desired.fields.is_none() || has_references;
     PlanRejection { detail: problem.detail().to_owned(), retryable: is_retryable }
 }

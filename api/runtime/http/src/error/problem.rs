@@ -17,13 +17,14 @@ pub struct Problem {
     kind: Option<&'static str>,
     detail: String,
     retry_after: Option<u64>,
+    depends_on_other_record: bool,
 }
 
 impl Problem {
     /// Creates a problem that is identified only by its status. The detail must not contain secrets.
     #[must_use]
     pub fn new(status: StatusCode, detail: impl Into<String>) -> Self {
-        Self { status, kind: None, detail: detail.into(), retry_after: None }
+        Self { status, kind: None, detail: detail.into(), retry_after: None, depends_on_other_record: false }
     }
 
     /// Sets the problem's kind, the error code that callers act on. The `type` becomes `urn:woad:problem:<kind>`.
@@ -37,6 +38,12 @@ impl Problem {
     #[must_use]
     pub fn detail(&self) -> &str {
         &self.detail
+    }
+
+    /// Returns whether the same request can succeed after another record has changed.
+    #[must_use]
+    pub const fn depends_on_other_record(&self) -> bool {
+        self.depends_on_other_record
     }
 
     /// Returns the HTTP status.
@@ -62,7 +69,8 @@ impl From<DomainError> for Problem {
         let starts_with_name =
             text.split_once(": ").is_some_and(|(name, _)| name.contains(['.', '_']) && !name.contains(' '));
         let first = detail.next().map(|first| if starts_with_name { first } else { first.to_ascii_uppercase() });
-        Self::new(status, first.into_iter().chain(detail).collect::<String>()).with_kind(error.code)
+        let problem = Self::new(status, first.into_iter().chain(detail).collect::<String>()).with_kind(error.code);
+        Self { depends_on_other_record: error.depends_on_other_record, ..problem }
     }
 }
 

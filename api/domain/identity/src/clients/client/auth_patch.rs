@@ -132,11 +132,7 @@ fn check_credentials(
             return invalid(METHOD_FIELD, "this method is not available until the cluster's upgrade is finalised");
         }
         if realm.certificate_host.is_empty() {
-            return invalid(
-                METHOD_FIELD,
-                "this method is not available until the realm has a certificate_host, where clients present \
-                 certificates",
-            );
+            return invalid(METHOD_FIELD, InvalidClientError::NO_CERTIFICATE_HOST);
         }
     }
     Ok(())

@@ -56,6 +56,10 @@ impl ClassifiedError for CreateClientError {
     fn field(&self) -> Option<&'static str> {
         if let Self::Invalid(error) = self { error.field() } else { None }
     }
+
+    fn depends_on_other_record(&self) -> bool {
+        matches!(self, Self::Invalid(error) if error.depends_on_other_record())
+    }
 }
 
 /// A newly created client.

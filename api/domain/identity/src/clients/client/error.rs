@@ -35,4 +35,8 @@ impl<E: ClassifiedError> ClassifiedError for ClientOperationError<E> {
     fn field(&self) -> Option<&'static str> {
         if let Self::Other(error) = self { error.field() } else { None }
     }
+
+    fn depends_on_other_record(&self) -> bool {
+        matches!(self, Self::Other(error) if error.depends_on_other_record())
+    }
 }

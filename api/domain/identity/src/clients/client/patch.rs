@@ -50,6 +50,12 @@ impl InvalidClientError {
     pub(crate) const LOCKED: &str = "is locked by an administrator: send the current value, or omit it";
     pub(crate) const LAST_OWNER_SCOPE: &str = "only an administrator can remove this client's last owner-chosen scope";
     pub(crate) const OUTSIDE_SECTOR: &str = "must use https and the host of the client's pairwise sector";
+    pub(super) const NO_CERTIFICATE_HOST: &str =
+        "this method is not available until the realm has a certificate_host, where clients present certificates";
+    pub(super) const UNKNOWN_WORKLOAD_ISSUER: &str =
+        "must be the name of a workload issuer: see woadctl workload-issuer list";
+    pub(super) const NEEDED_BY_CLAIMS: &str =
+        "the client's custom claims realm_access, resource_access or roles need it: delete them first";
 
     /// Whether the value is well-formed, but only an administrator can set it.
     #[must_use]
@@ -65,6 +71,10 @@ impl ClassifiedError for InvalidClientError {
 
     fn field(&self) -> Option<&'static str> {
         Some(self.field)
+    }
+
+    fn depends_on_other_record(&self) -> bool {
+        [Self::NO_CERTIFICATE_HOST, Self::UNKNOWN_WORKLOAD_ISSUER, Self::NEEDED_BY_CLAIMS].contains(&self.reason)
     }
 }
 

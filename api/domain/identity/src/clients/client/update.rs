@@ -56,7 +56,7 @@ pub fn update(
         return fail(ClientOperationError::Other(InvalidClientError { field: "forward_auth_origins", reason }));
     }
     if stored.row.keycloak_claims && !row.keycloak_claims && custom_claim::needs_keycloak_claims(tx, &realm.key, id)? {
-        let reason = "the client's custom claims realm_access, resource_access or roles need it: delete them first";
+        let reason = InvalidClientError::NEEDED_BY_CLAIMS;
         return fail(ClientOperationError::Other(InvalidClientError { field: "keycloak_claims", reason }));
     }
     if let Err(invalid) = role_audiences::validate(tx, &realm.key, patch)? {

@@ -76,10 +76,9 @@ pub(super) fn check_issuer_exists(
     patch: &ClientPatch,
 ) -> Result<Result<(), InvalidClientError>, AbortError> {
     Ok(match patch.workload_issuer.as_deref().filter(|name| !name.is_empty()) {
-        Some(name) if workload::get(read, realm, name)?.is_none() => Err(InvalidClientError {
-            field: ISSUER_FIELD,
-            reason: "must be the name of a workload issuer: see woadctl workload-issuer list",
-        }),
+        Some(name) if workload::get(read, realm, name)?.is_none() => {
+            Err(InvalidClientError { field: ISSUER_FIELD, reason: InvalidClientError::UNKNOWN_WORKLOAD_ISSUER })
+        }
         _ => Ok(()),
     })
 }
