@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::io::{self, Cursor};
 
-use calamine::{Cell, Data, DataRef, Reader as _, SheetVisible, Sheets};
+use calamine::{Cell, Data, DataRef, Reader as _, Sheet, SheetVisible, Sheets};
 use zeroize::Zeroizing;
 
 use super::workbook_limits::{self, WorkbookError, WorkbookSize};
@@ -72,21 +72,30 @@ fn format_cell_value(cell: &Data) -> String {
     }
 }
 
+fn open(bytes: &[u8]) -> io::Result<Sheets<Cursor<&[u8]>>> {
+    calamine::open_workbook_auto_from_rs(Cursor::new(bytes)).map_err(|_| io::Error::other(WorkbookError::Unreadable))
+}
+
 /// Converts the sheet with this name, or else the only visible sheet with content, to CSV.
 pub(super) fn convert_to_csv(bytes: &[u8], requested: Option<&str>) -> io::Result<Zeroizing<String>> {
-    if bytes.starts_with(b"PK") {
+    let is_candidate = |sheet: &Sheet| {
+        requested.map_or(sheet.visible == SheetVisible::Visible, |name| name.eq_ignore_ascii_case(&sheet.name))
+    };
+    let reduced;
+    let mut book = if bytes.starts_with(b"PK") {
         workbook_limits::check_archive(bytes).map_err(io::Error::other)?;
+        open(bytes)?
     } else {
-        xls_limits::check(bytes).map_err(io::Error::other)?;
-    }
-    let book = calamine::open_workbook_auto_from_rs(Cursor::new(bytes));
-    let mut book = book.map_err(|_| io::Error::other(WorkbookError::Unreadable))?;
+        let without_cells = xls_limits::keep_sheets(bytes, |_| false).map_err(io::Error::other)?;
+        let sheets = open(&without_cells)?.sheets_metadata().to_vec();
+        let is_needed = |index| sheets.get(index).is_some_and(is_candidate);
+        reduced = xls_limits::keep_sheets(bytes, is_needed).map_err(io::Error::other)?;
+        open(&reduced)?
+    };
     let mut size = WorkbookSize::default();
     let mut non_empty = Vec::new();
     for sheet in book.sheets_metadata().to_vec() {
-        if requested
-            .map_or(sheet.visible == SheetVisible::Visible, |requested| requested.eq_ignore_ascii_case(&sheet.name))
-        {
+        if is_candidate(&sheet) {
             non_empty.extend(
                 Some(read_cells(&mut book, &sheet.name, &mut size).map_err(io::Error::other)?)
                     .filter(|cells| !cells.is_empty()),
@@ -108,11 +117,11 @@ pub(super) fn convert_to_csv(bytes: &[u8], requested: Option<&str>) -> io::Resul
         if *row >= MAX_ROWS {
             return Err(io::Error::other(WorkbookError::Unreadable));
         }
-        if *column - first_column >= MAX_COLUMNS || matches!(cell, Data::Error(_)) {
-            return Err(io::Error::other(format!(
-                "row {} has a cell with an error, or beyond {MAX_COLUMNS} columns",
-                row + 1
-            )));
+        if *column - first_column >= MAX_COLUMNS {
+            return Err(io::Error::other(format!("row {} has a cell beyond {MAX_COLUMNS} columns", row + 1)));
+        }
+        if let Data::Error(error) = cell {
+            return Err(io::Error::other(format!("row {} has a cell with the error {error}", row + 1)));
         }
         csv.extend((cursor.0..*row).map(|_| '\n'));
         csv.extend((if cursor.0 == *row { cursor.1 } else { first_column }..*column).map(|_| ','));

@@ -3,7 +3,9 @@
 //!
 //! [MS-XLS]: https://learn.microsoft.com/openspecs/office_file_formats/ms-xls
 
-use std::io::{Cursor, Read as _};
+use std::io::{self, Cursor, Read as _, Write as _};
+
+use zeroize::Zeroizing;
 
 use super::workbook_limits::{WorkbookError, WorkbookSize};
 
@@ -13,6 +15,7 @@ const SHEET: u64 = 0x0085;
 const SHARED_STRINGS: u64 = 0x00FC;
 const SHARED_STRING_CELL: u64 = 0x00FD;
 const DIMENSIONS: u64 = 0x0200;
+const START_OF_SHEET: u64 = 0x0809;
 const NUMBER_RUN: u64 = 0x00BD;
 /// The other records that begin with the row and column of a cell that has content.
 const OTHER_CELLS: [u64; 6] = [0x0006, 0x00D6, 0x0203, 0x0204, 0x0205, 0x027E];
@@ -29,13 +32,32 @@ fn to_usize(number: u64) -> usize {
     usize::try_from(number).unwrap_or(usize::MAX)
 }
 
-/// Iterates over the type and the data of each record, up to the end of the first sheet.
-fn iter_records(mut stream: &[u8]) -> impl Iterator<Item = (u64, &[u8])> {
+/// Iterates over the type and the data of each record.
+fn iter_all_records(mut stream: &[u8]) -> impl Iterator<Item = (u64, &[u8])> {
     std::iter::from_fn(move || {
         let (header, rest) = stream.split_at_checked(4)?;
         let (data, rest) = rest.split_at_checked(to_usize(read_number(header, 2, 2)))?;
         stream = rest;
-        Some((read_number(header, 0, 2), data)).filter(|(kind, _)| *kind != END_OF_SHEET)
+        Some((read_number(header, 0, 2), data))
+    })
+}
+
+/// Iterates over the records that describe the whole workbook, which come first.
+fn iter_global_records(stream: &[u8]) -> impl Iterator<Item = (u64, &[u8])> {
+    iter_all_records(stream).take_while(|(kind, _)| *kind != END_OF_SHEET)
+}
+
+/// Iterates over the records of a sheet. An embedded chart has its own start and end, after which the sheet continues.
+fn iter_sheet_records(sheet: &[u8]) -> impl Iterator<Item = (u64, &[u8])> {
+    let mut depth = 0_usize;
+    iter_all_records(sheet).take_while(move |(kind, _)| {
+        match *kind {
+            START_OF_SHEET => depth += 1,
+            END_OF_SHEET if depth <= 1 => return false,
+            END_OF_SHEET => depth -= 1,
+            _ => {}
+        }
+        true
     })
 }
 
@@ -87,7 +109,7 @@ fn count_declared_cells(data: &[u8]) -> u64 {
 
 fn measure_sheet(sheet: &[u8], strings: &[u64], size: &mut WorkbookSize) -> Result<(), WorkbookError> {
     let (mut rows, mut columns, mut records, mut allocated) = (0, 0, 0, 0);
-    for (kind, data) in iter_records(sheet) {
+    for (kind, data) in iter_sheet_records(sheet) {
         let (row, column) = (read_number(data, 0, 2), read_number(data, 2, 2));
         let (row_end, column_end) = match kind {
             DIMENSIONS if count_declared_cells(data) > MAX_SHEET_CELLS => return Err(WorkbookError::TooManyCells),
@@ -107,29 +129,55 @@ fn measure_sheet(sheet: &[u8], strings: &[u64], size: &mut WorkbookSize) -> Resu
 }
 
 fn check_stream(stream: &[u8]) -> Result<(), WorkbookError> {
-    let mut from_strings = iter_records(stream).skip_while(|(kind, _)| *kind != SHARED_STRINGS);
+    let mut from_strings = iter_global_records(stream).skip_while(|(kind, _)| *kind != SHARED_STRINGS);
     let strings = from_strings.next().map_or(Some(Vec::new()), |(_, first)| {
         measure_strings(first, from_strings.take_while(|(kind, _)| *kind == CONTINUE).map(|(_, data)| data))
     });
     let strings = strings.ok_or(WorkbookError::Unreadable)?;
     WorkbookSize::default().add(strings.len() as u64, 0)?;
     let mut size = WorkbookSize::default();
-    for (_, data) in iter_records(stream).filter(|(kind, _)| *kind == SHEET) {
+    for (_, data) in iter_global_records(stream).filter(|(kind, _)| *kind == SHEET) {
         let sheet = stream.get(to_usize(read_number(data, 0, 4))..).ok_or(WorkbookError::Unreadable)?;
         measure_sheet(sheet, &strings, &mut size)?;
     }
     Ok(())
 }
 
-/// Checks an XLS file.
-pub(super) fn check(bytes: &[u8]) -> Result<(), WorkbookError> {
-    let mut file = cfb::CompoundFile::open(Cursor::new(bytes)).map_err(|_| WorkbookError::Unreadable)?;
+/// Empties the sheets that are not needed, by pointing them at the record that ends the global ones.
+fn empty_sheets(stream: &mut [u8], is_needed: impl Fn(usize) -> bool) -> Option<()> {
+    let mut end = 0;
+    let mut pointers = Vec::new();
+    for (kind, data) in iter_global_records(stream) {
+        pointers.extend((kind == SHEET).then_some(end + 4));
+        end += 4 + data.len();
+    }
+    for (_, pointer) in pointers.into_iter().enumerate().filter(|(index, _)| !is_needed(*index)) {
+        stream.get_mut(pointer..pointer + 4)?.copy_from_slice(&u32::try_from(end).ok()?.to_le_bytes());
+    }
+    Some(())
+}
+
+/// Returns a checked copy of an XLS file in which only the needed sheets have content. The parser reads all sheets when
+/// it opens a file, so a stray cell in any other sheet would exceed the limits.
+pub(super) fn keep_sheets(
+    bytes: &[u8],
+    is_needed: impl Fn(usize) -> bool,
+) -> Result<Zeroizing<Vec<u8>>, WorkbookError> {
+    let unreadable = |_: io::Error| WorkbookError::Unreadable;
+    let mut copy = Zeroizing::new(bytes.to_vec());
+    let mut file = cfb::CompoundFile::open(Cursor::new(copy.as_mut_slice())).map_err(unreadable)?;
     // Excel 95 uses the second name.
     let name = if file.is_stream("Workbook") { "Workbook" } else { "Book" };
-    let mut stream = Vec::new();
+    let mut stream = Zeroizing::new(Vec::new());
     let read = file.open_stream(name).and_then(|content| content.take(bytes.len() as u64).read_to_end(&mut stream));
-    read.map_err(|_| WorkbookError::Unreadable)?;
-    check_stream(&stream)
+    read.map_err(unreadable)?;
+    empty_sheets(&mut stream, is_needed).ok_or(WorkbookError::Unreadable)?;
+    check_stream(&stream)?;
+    let written =
+        file.open_stream(name).and_then(|mut content| content.write_all(&stream).and_then(|()| content.flush()));
+    written.map_err(unreadable)?;
+    drop(file);
+    Ok(copy)
 }
 
 #[cfg(test)]
@@ -151,14 +199,40 @@ mod tests {
     #[test]
     fn distant_cells_and_repeated_strings_are_counted() {
         let cell = |row: u8, column: u8| record(SHARED_STRING_CELL, &[0, row, column, 0, 0, 0, 0, 0, 0, 0]);
+        let start = record(START_OF_SHEET, &[]);
         let dimensions = record(DIMENSIONS, &[0, 0, 0, 0, 0, 0, 0, 9, 0, 0, 9, 0, 0, 0]);
         for (sheet, expected) in [
             (cell(1, 3), Ok(())),
             (cell(255, 255), Err(WorkbookError::TooManyCells)),
+            (
+                [&start[..], &start, &record(END_OF_SHEET, &[]), &cell(255, 255)].concat(),
+                Err(WorkbookError::TooManyCells),
+            ),
             (dimensions, Err(WorkbookError::TooManyCells)),
             (cell(1, 3).repeat(5000), Err(WorkbookError::TooMuchText)),
         ] {
             assert_eq!(check_stream(&workbook(&sheet)), expected);
         }
+    }
+
+    #[test]
+    fn distant_cells_matter_only_in_the_sheet_that_is_read() {
+        let start = record(START_OF_SHEET, &[0, 6, 5, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
+        let end = record(END_OF_SHEET, &[]);
+        let label = |row: u8, column: u8| record(0x0204, &[0, row, column, 0, 0, 0, 1, 0, 0, b'x']);
+        let users = [&start[..], &label(0, 0), &end].concat();
+        let notes = [&start[..], &label(0, 0), &label(255, 255), &end].concat();
+        let entry = |offset: usize, hidden: u8, name: u8| {
+            record(SHEET, &[&offset.to_le_bytes()[..4], &[hidden, 0, 1, 0, name]].concat())
+        };
+        let first = start.len() + 2 * entry(0, 0, 0).len() + end.len();
+        let (visible, hidden) = (entry(first, 0, b'u'), entry(first + users.len(), 1, b'n'));
+        let mut file = cfb::CompoundFile::create_with_version(cfb::Version::V3, Cursor::new(Vec::new())).unwrap();
+        let stream = [start, visible, hidden, end, users, notes, vec![0; 4096]].concat();
+        file.create_stream("Workbook").unwrap().write_all(&stream).unwrap();
+        let bytes = file.into_inner().into_inner();
+        let convert = |sheet| super::super::workbook::convert_to_csv(&bytes, sheet).map(|csv| csv.to_string());
+        assert_eq!(convert(None).unwrap(), "\"x\"\n");
+        assert_eq!(convert(Some("n")).unwrap_err().to_string(), WorkbookError::TooManyCells.to_string());
     }
 }
