@@ -1,15 +1,24 @@
 //! Estimates the emails that a realm's background jobs send because of an import.
 //!
-//! A dry run writes nothing that the jobs could examine, so this repeats their main conditions. For the new
-//! records, it gives an upper bound.
+//! A dry run writes nothing that the jobs could examine, so this repeats their main conditions, and gives
+//! an upper bound. The integration test `emails` compares it with what the jobs send.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 use serde_json::Value;
-use woad_admin_api::import::{ACCOUNT_NOTICE_MS, ImportRecord, ImportRecordKind, ImportedUser, MEMBERSHIP_NOTICE_MS};
+use woad_admin_api::import::{
+    ACCOUNT_NOTICE_MS, ImportRecord, ImportRecordKind, ImportedUser, MAX_APPROVERS_PER_GROUP, MEMBERSHIP_NOTICE_MS,
+};
+use woad_admin_api::{aup, role, user};
 
+use crate::admin::{AdminClient, ApiCall, Paginator};
+use crate::error::CliError;
+use crate::output::print_note;
+use crate::table::{array_field, format_cell};
 use crate::units::DAY_MS;
+
+const APPROVER_ROLES: [&str; 3] = ["administrator", "people-administrator", "manager"];
 
 /// The number of emails with one subject.
 #[derive(Debug, PartialEq, Eq, Serialize)]
@@ -39,6 +48,10 @@ pub(crate) struct EmailForecast {
     expiring_memberships: BTreeMap<String, usize>,
     /// The keys of the administrators and group managers.
     approvers: BTreeSet<String>,
+    /// The number of approvers that the realm had before the import.
+    existing_approvers: usize,
+    /// The creation times of the active users with an email address that the realm had, if it had no policy.
+    existing_users_created_ms: Vec<u64>,
     pending_requests: usize,
 }
 
@@ -56,6 +69,45 @@ impl EmailForecast {
             removes_accounts: is_nonzero("removal_days"),
             ..Self::default()
         }
+    }
+
+    /// Loads the realm's approvers and, if the import brings the realm's first acceptable use policy, its users.
+    pub(crate) async fn load_existing(
+        &mut self,
+        admin: &AdminClient,
+        realm: &str,
+        imports_aup: bool,
+    ) -> Result<(), CliError> {
+        let roles = match admin.call_with_retries(|| ApiCall::new(&role::LIST, &[realm])).await {
+            // The realm has too many role assignments to list, which must not prevent the import.
+            Err(CliError::Rejected { .. }) => {
+                print_note("the email estimate omits the realm's existing approvers, because they cannot be listed");
+                Value::Null
+            }
+            roles => roles?,
+        };
+        let approving = array_field(&roles, "roles")
+            .iter()
+            .filter(|entry| APPROVER_ROLES.contains(&format_cell(entry, "role").as_str()));
+        let holders: BTreeSet<_> =
+            approving.map(|entry| (format_cell(entry, "user"), format_cell(entry, "group"))).collect();
+        self.existing_approvers =
+            holders.iter().map(|(user, _)| if user.is_empty() { MAX_APPROVERS_PER_GROUP } else { 1 }).sum();
+        if !imports_aup || !self.has_email_language {
+            return Ok(());
+        }
+        match admin.call_with_retries(|| ApiCall::new(&aup::SHOW, &[realm])).await {
+            Err(CliError::Rejected { status: 404, .. }) => {}
+            existing => return existing.map(drop),
+        }
+        let mut pages = Paginator::new(admin, "users", || ApiCall::new(&user::LIST, &[realm])).with_retries();
+        while let Some(page) = pages.next_page().await? {
+            let reachable = page
+                .iter()
+                .filter(|user| format_cell(user, "status") == "active" && !array_field(user, "emails").is_empty());
+            self.existing_users_created_ms.extend(reachable.filter_map(|user| user.get("created_ms")?.as_u64()));
+        }
+        Ok(())
     }
 
     fn add_user(&mut self, user: &ImportedUser) {
@@ -88,7 +140,10 @@ impl EmailForecast {
                 let notice_days = rules.reminder_days.iter().flatten().max().copied().unwrap_or(1);
                 let validity_days = rules.validity_days.filter(|days| *days != 0);
                 let reminder_age_ms = validity_days.map(|days| u64::from(days.saturating_sub(notice_days)) * DAY_MS);
-                self.aup = Some(AupSchedule { since_ms: (*since_ms).clamp(1, self.now_ms.max(1)), reminder_age_ms });
+                let since_ms = (*since_ms).clamp(1, self.now_ms.max(1));
+                self.aup_reminders +=
+                    self.existing_users_created_ms.iter().filter(|created_ms| **created_ms <= since_ms).count();
+                self.aup = Some(AupSchedule { since_ms, reminder_age_ms });
             }
             ImportRecordKind::User(user) => self.add_user(user),
             ImportRecordKind::Membership { group, expires_ms, .. }
@@ -106,9 +161,9 @@ impl EmailForecast {
         }
     }
 
-    /// Returns the counts that are not zero. The realm's existing approvers are counted as one.
+    /// Returns the counts that are not zero. At least one approver is counted, who may be the realm's shared mailbox.
     pub(crate) fn to_counts(&self) -> Vec<EmailCount> {
-        let approvers = self.approvers.len() + 1;
+        let approvers = self.approvers.len() + self.existing_approvers.max(1);
         let counts = [
             ("acceptable use policy", self.aup_reminders),
             ("expiring or expired accounts", self.account_notices),

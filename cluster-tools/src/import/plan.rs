@@ -105,8 +105,12 @@ impl ImportPlan {
                 record: ImportRecord { key, content: data },
             });
         } else if matches!(data, ImportRecordKind::User(_) | ImportRecordKind::Group(_) | ImportRecordKind::Client(_)) {
-            self.reject((location, label), "an earlier row has the same id or name");
+            self.reject((location, label), "it repeats an earlier row's identifier");
         }
+    }
+
+    pub(crate) fn has_aup(&self) -> bool {
+        self.stages.values().flatten().any(|item| matches!(item.record.content, ImportRecordKind::Aup { .. }))
     }
 
     pub(crate) fn is_empty(&self) -> bool {

@@ -30,6 +30,12 @@ pub const MAX_REFRESH_TOKENS: (usize, usize) = (100, 1_000);
 
 /// The maximum number of custom claims of one client.
 pub const MAX_CLAIMS_PER_CLIENT: usize = 32;
+/// The maximum number of default audiences of one client.
+pub const MAX_AUDIENCES: usize = 32;
+/// The maximum size of an audience.
+pub const MAX_AUDIENCE_BYTES: usize = 1024;
+/// The maximum number of members that are notified when a group has an administrative role.
+pub const MAX_APPROVERS_PER_GROUP: usize = 20;
 /// The time before its end at which an account's expiry is announced, for estimating the emails after an import.
 pub const ACCOUNT_NOTICE_MS: u64 = 14 * 86_400_000;
 /// The longest time before its end at which a membership's expiry is announced.

@@ -56,3 +56,25 @@ async fn dry_run_counts_the_emails_and_held_emails_follow_their_release() -> Res
     );
     site.fixture.cluster.finish().await
 }
+
+#[tokio::test]
+async fn estimate_includes_the_users_and_approvers_that_the_realm_has() -> Result<()> {
+    let Some(site) = IndigoFixture::new(1).await? else { return Ok(()) };
+    let fixture = &site.fixture;
+    site.database.execute("UPDATE iam_aup SET last_update_time = NOW() + INTERVAL 1 DAY")?;
+    fixture.write_file("iam.sql", site.database.dump("")?)?;
+    fixture.call("PATCH", "", &json!({ "settings": { "mail_language": "en" } })).await?;
+    let estimate = async || {
+        let emails = fixture.import(&format!("{IMPORT_ARGS} --dry-run")).await?.json["emails"].take();
+        anyhow::Ok([0, 1].map(|row| emails[row]["count"].as_u64().unwrap()))
+    };
+    let [reminders, digests] = estimate().await?;
+    for name in ["ute", "uwe", "ulla"] {
+        let user = json!({ "user_name": name, "emails": [{ "value": format!("{name}@lab.example") }] });
+        fixture.call("POST", "/users", &user).await?;
+        fixture.call("POST", "/roles", &json!({ "role": "administrator", "user": name })).await?;
+    }
+    // The first estimate already counted one approver.
+    assert_eq!(estimate().await?, [reminders + 3, digests + 2]);
+    site.fixture.cluster.finish().await
+}

@@ -144,6 +144,8 @@ async fn required_second_factor_and_role_condition_become_rules() -> Result<()> 
         "users": [member, outsider, enrolling],
     });
     fixture.write_file("realm.json", realm.to_string())?;
+    // An existing group of this name is used.
+    fixture.call("POST", "/groups", &json!({ "full_name": "imported-mfa-required" })).await?;
     let report = fixture.import("keycloak --export realm.json").await?;
     report.assert_only_lines(
         "see to this",

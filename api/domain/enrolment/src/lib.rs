@@ -29,4 +29,4 @@ mod registration_groups;
 pub use pending_counts::PendingCounts;
 pub use registration_groups::{OfferedGroup, list_offered_groups};
 
-pub use recipients::administrator_recipients;
+pub use recipients::{MAX_APPROVERS_PER_GROUP, administrator_recipients};

@@ -14,7 +14,7 @@ use crate::email::EmailRecipient;
 
 /// The maximum number of members who are asked because their group holds the role. With more, each would leave the
 /// decision to the others.
-const MAX_APPROVERS_PER_GROUP: usize = 20;
+pub const MAX_APPROVERS_PER_GROUP: usize = 20;
 /// The maximum number of members of such a group who are examined to find them.
 const MAX_EXAMINED_MEMBERS: usize = 500;
 

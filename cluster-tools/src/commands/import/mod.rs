@@ -139,6 +139,8 @@ pub(crate) async fn run(operator: &OperatorContext, args: ImportArgs) -> Result<
     plan.check_signing_algorithm(&options.realm, &format_cell(settings, "access_token_alg"));
     print_note(&plan.summarise());
     plan.report.emails = EmailForecast::new(settings, now_ms);
+    let imports_aup = plan.has_aup();
+    plan.report.emails.load_existing(&operator.admin, &options.realm, imports_aup).await?;
     if options.hold_emails && !options.dry_run {
         hold_emails(operator, &options.realm).await?;
     }

@@ -171,12 +171,12 @@ fn find_preapproved_clients<'a>(
 
 fn add_owners(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
     for row in database.dump.rows("iam_account_client") {
-        let Some((account, client)) = database
-            .accounts
-            .find_first(row.text("account_id"))
-            .zip(database.clients.find_first(row.text("client_id")))
-        else {
-            plan.reject((&row.location("id"), ""), "its account or its client is not in the dump");
+        let Some(account) = database.accounts.find_first(row.text("account_id")) else {
+            plan.reject((&row.location("id"), ""), "its account is not in the dump");
+            continue;
+        };
+        let Some(client) = database.clients.find_first(row.text("client_id")) else {
+            plan.reject((&row.location("id"), account.text("username")), "its client is not in the dump");
             continue;
         };
         let user = user_key(account);

@@ -48,7 +48,7 @@ pub(super) async fn fetch_all(
         };
         let listed: Vec<&Value> = iter_array(&page, "Resources").collect();
         if listed.iter().any(|resource| get_str(resource, "id").is_empty()) {
-            return Err(abort("returned a resource whose id is missing or is not a string".to_owned()));
+            return Err(abort("returned a resource without a string as its id".to_owned()));
         }
         let before = resources.len();
         start += listed.len();

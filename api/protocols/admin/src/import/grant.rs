@@ -9,10 +9,8 @@ use woad_identity::transaction_step::TransactionStep as _;
 use super::{ComparisonResult, ImportError, ImportedRecord, Importer, decode_sha256, note_if_missing, reject};
 
 fn parse_scopes(grant: &ImportedGrant) -> Result<ScopeList, ImportError> {
-    ScopeList::parse(&grant.scope)
-        .ok()
-        .filter(|scopes| !scopes.is_empty())
-        .ok_or_else(|| reject("the list of scopes is empty or invalid"))
+    let scopes = ScopeList::parse(&grant.scope).map_err(|_| reject("the list of scopes is invalid"))?;
+    if scopes.is_empty() { Err(reject("it has no scopes")) } else { Ok(scopes) }
 }
 
 impl Importer<'_, '_, '_> {

@@ -333,8 +333,16 @@ mod tests {
     use std::time::Duration;
 
     use raft_store_core::DAY_MS;
-    use woad_admin_api::import::{ACCOUNT_NOTICE_MS, MEMBERSHIP_NOTICE_MS};
+    use woad_admin_api::import::{self, ACCOUNT_NOTICE_MS, MEMBERSHIP_NOTICE_MS};
     use woad_enrolment::{account_expiry, membership_expiry};
+    use woad_identity::tokens::audience;
+
+    #[test]
+    fn importers_use_the_limits_of_the_nodes() {
+        assert_eq!(import::MAX_AUDIENCES, audience::MAX_AUDIENCES);
+        assert_eq!(import::MAX_AUDIENCE_BYTES, audience::MAX_AUDIENCE_LEN);
+        assert_eq!(import::MAX_APPROVERS_PER_GROUP, woad_enrolment::MAX_APPROVERS_PER_GROUP);
+    }
 
     #[test]
     fn email_estimate_uses_the_notice_periods_of_the_jobs() {

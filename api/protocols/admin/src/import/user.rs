@@ -228,7 +228,7 @@ impl Importer<'_, '_, '_> {
             notes.push(format!("must add a second factor, as a member of the group {MFA_GROUP}"));
             let added =
                 group::add_member(self.tx, &self.realm.key, user.id, group, None, Provenance::Import, self.caller);
-            // The account must not be committed without its membership.
+            // A new user can always join a top-level group. If not, the account must not be committed without it.
             added?.into_inner().map_err(|_| AbortError::corrupt("membership in the group that requires MFA"))?;
         }
         if let Some((source, external_id)) = &imported.manager {

@@ -7,7 +7,7 @@ pub(super) const fn scopes_for_profile(profile: JwtProfile) -> &'static [(&'stat
     match profile {
         // The `profile` scope also releases the groups.
         JwtProfile::Iam => &[("profile", "clients-learns-name-groups"), ("email", "clients-learns-email")],
-        // No scope controls the groups: `kc` always releases them, and Keycloak's standard claims never do.
+        // No scope controls the groups: `kc` always releases them, and imported clients get them from custom claims.
         JwtProfile::Kc | JwtProfile::KcStandard => {
             &[("profile", "clients-learns-name"), ("email", "clients-learns-email")]
         }

@@ -62,15 +62,14 @@ impl LdifEntry {
         let value = match value.strip_prefix(':').map(|encoded| BASE64_STANDARD.decode(encoded.trim())) {
             Some(Ok(bytes)) => String::from_utf8_lossy(&bytes).into_owned(),
             None if !value.starts_with('<') => value.trim_start().to_owned(),
-            _ => {
-                self.error = Some("one of its values is invalid base64, or refers to another file");
-                return;
-            }
+            Some(Err(_)) => return self.error = Some("one of its values is invalid base64"),
+            None => return self.error = Some("one of its values refers to another file"),
         };
-        if name.to_lowercase().contains(";range=")
-            || (name.eq_ignore_ascii_case("changetype") && !value.eq_ignore_ascii_case("add"))
-        {
-            self.error = Some("it is a change record, or only part of an entry");
+        if name.to_lowercase().contains(";range=") {
+            self.error = Some("the directory returned only a range of one attribute's values");
+        }
+        if name.eq_ignore_ascii_case("changetype") && !value.eq_ignore_ascii_case("add") {
+            self.error = Some("it is a change record");
         }
         if name.eq_ignore_ascii_case("dn") && self.has("dn") {
             self.error = Some("it runs into the next entry, so neither is imported: separate them with an empty line");

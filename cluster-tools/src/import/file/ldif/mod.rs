@@ -46,9 +46,13 @@ impl LdifEntry {
         self.has_object_class(&GROUP_CLASSES) || (self.has("cn") && MEMBER_ATTRIBUTES.iter().any(|name| self.has(name)))
     }
 
+    fn uuid(&self) -> Option<&str> {
+        Some(self.first_value(&["entryuuid"])).filter(|id| is_uuid(id))
+    }
+
     fn user_key(&self) -> String {
-        let id = Some(self.first_value(&["entryuuid"])).filter(|id| is_uuid(id));
-        id.map_or_else(|| format!("person:name:{}", self.user_name().to_lowercase()), |id| format!("person:{id}"))
+        self.uuid()
+            .map_or_else(|| format!("person:name:{}", self.user_name().to_lowercase()), |id| format!("person:{id}"))
     }
 }
 
@@ -64,34 +68,41 @@ fn is_locked_hash(password: &str) -> bool {
     (hash != value && is_hash) || ["*LK*", "*AL*", "*LOCKED*"].iter().any(|marker| value.starts_with(marker))
 }
 
-/// Returns whether a user is locked, and their end time in ms. Returns `None` if one of the values is invalid.
-fn parse_status(entry: &LdifEntry) -> Option<(bool, Option<u64>)> {
-    let number = |name, default| {
-        if entry.has(name) { entry.first_value(&[name]).trim().parse::<i64>().ok() } else { Some(default) }
+/// Returns whether a user is locked, and their end time in ms. The error is the name of an invalid attribute.
+fn parse_status(entry: &LdifEntry) -> Result<(bool, Option<u64>), &'static str> {
+    let number = |attribute: &'static str, default| {
+        let name = attribute.to_lowercase();
+        if entry.has(&name) {
+            entry.first_value(&[&name]).trim().parse::<i64>().or(Err(attribute))
+        } else {
+            Ok(default)
+        }
     };
     let has_lock = match entry.first_value(&["nsaccountlock"]).trim().to_ascii_lowercase().as_str() {
         "true" => true,
         "false" | "" => false,
-        _ => return None,
+        _ => return Err("nsAccountLock"),
     };
     let is_locked = has_lock
         || entry.has("pwdaccountlockedtime")
-        || number("useraccountcontrol", 0)? & 2 != 0
+        || number("userAccountControl", 0)? & 2 != 0
         || is_locked_hash(entry.first_value(&["userpassword"]))
         || entry.all_values("nsroledn").iter().any(|role| role.to_lowercase().contains("disabledrole"));
-    let windows_end = Some(number("accountexpires", 0)?)
+    let windows_end = Some(number("accountExpires", 0)?)
         .filter(|file_time| (1..i64::MAX).contains(file_time))
         .map(|file_time| (file_time.unsigned_abs() / 10_000).saturating_sub(WINDOWS_EPOCH_MS));
-    let shadow_end = u64::try_from(number("shadowexpire", -1)?).ok().map(|days| days.saturating_mul(DAY_MS));
-    Some((is_locked, windows_end.into_iter().chain(shadow_end).min()))
+    let shadow_end = u64::try_from(number("shadowExpire", -1)?).ok().map(|days| days.saturating_mul(DAY_MS));
+    Ok((is_locked, windows_end.into_iter().chain(shadow_end).min()))
 }
 
 fn add_user(plan: &mut ImportPlan, row_ref: RowRef<'_>, entry: &LdifEntry) {
     if plan.contains(&entry.user_key()) {
-        return plan.reject(row_ref, "an earlier entry has the same entryUUID or user name");
+        let identifier = if entry.uuid().is_some() { "entryUUID" } else { "user name" };
+        return plan.reject(row_ref, format!("an earlier entry has the same {identifier}"));
     }
-    let Some((is_locked, end)) = parse_status(entry) else {
-        return plan.reject(row_ref, "nsAccountLock, userAccountControl, accountExpires or shadowExpire is invalid");
+    let (is_locked, end) = match parse_status(entry) {
+        Ok(status) => status,
+        Err(attribute) => return plan.reject(row_ref, format!("its {attribute} is invalid")),
     };
     let password =
         Some(entry.first_value(&["userpassword"])).filter(|password| !is_locked_hash(password)).unwrap_or_default();
@@ -293,7 +304,11 @@ mod tests {
             ("nsRoleDN: cn=nsManagedDisabledRole,dc=lab", Some((true, None))),
             ("accountExpires: 140000000000000000\nshadowExpire: 100 ", Some((false, Some(100 * DAY_MS)))),
         ] {
-            assert_eq!(parse_status(&entry::parse(&format!("dn: uid=kai\n{lines}")).unwrap()[0]), expected, "{lines}");
+            assert_eq!(
+                parse_status(&entry::parse(&format!("dn: uid=kai\n{lines}")).unwrap()[0]).ok(),
+                expected,
+                "{lines}"
+            );
         }
         assert!(entry::parse("dn: uid=kai\nuserPassword s3cret: x").unwrap()[0].error.is_some());
     }

@@ -13,6 +13,7 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 use woad_admin_api::claim::SetClaimRequest;
+use woad_admin_api::import::{MAX_AUDIENCE_BYTES, MAX_AUDIENCES};
 
 use super::client_scopes::{AssignedScope, ClientScopes};
 use super::inventory::Omissions;
@@ -31,9 +32,6 @@ const RELEASING_SCOPES: [(&str, &str); 4] =
     [("groups", "groups"), ("attr", "attr"), ("ssh-keys", "ssh_keys"), ("eduperson_assurance", "eduperson_assurance")];
 /// The optional scopes that Keycloak gives to every client, and that few of them request.
 const RARELY_REQUESTED_SCOPES: [&str; 2] = ["microprofile-jwt", "organization"];
-/// The limits that nodes enforce for default audiences.
-const MAX_AUDIENCES: usize = 32;
-const MAX_AUDIENCE_BYTES: usize = 1024;
 /// The maximum nesting of a claim that an expression can build.
 const MAX_CLAIM_DEPTH: usize = 8;
 

@@ -196,7 +196,8 @@ pub(super) fn translate(mapper: &Value, context: &MapperContext<'_>) -> Result<V
         other => return Err(format!("Woad has no counterpart of {other}")),
     };
     if path.iter().any(String::is_empty) {
-        return Err("its claim name is missing or has an empty part".to_owned());
+        let problem = if path.len() == 1 { "is missing" } else { "has an empty part" };
+        return Err(format!("its claim name {problem}"));
     }
     Ok(vec![MappedValue { path, expression, value_type }])
 }

@@ -27,8 +27,11 @@ pub fn create_consent(
     caller: &Caller,
 ) -> TxResult<(), NotImportedError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
-    let (Some(_), Some(stored)) = (user::get(tx, realm, user)?, client::get(tx, realm, client)?) else {
-        return fail(NotImportedError("the consent's user or client was deleted here"));
+    if user::get(tx, realm, user)?.is_none() {
+        return fail(NotImportedError("the consent's user was deleted here"));
+    }
+    let Some(stored) = client::get(tx, realm, client)? else {
+        return fail(NotImportedError("the consent's client was deleted here"));
     };
     if tx.marker::<ConsentNotBefore>(&(realm.clone(), user, client.clone()))?.is_some() {
         return fail(NotImportedError("the user has revoked this client's access here"));

@@ -24,9 +24,10 @@ pub fn set_pairwise_subject(
     let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
     let mappings =
         [(import_key(USER_TO_SUBJECT, sector, user), subject), (import_key(SUBJECT_TO_USER, sector, subject), user)];
-    for (name, _) in &mappings {
+    let conflicts = ["the user has another subject in this sector", "another user has this subject"];
+    for ((name, _), conflict) in mappings.iter().zip(conflicts) {
         if ledger.get(tx, name)?.is_some() {
-            return fail(NotImportedError("the user has another subject in this sector, or another user has this one"));
+            return fail(NotImportedError(conflict));
         }
     }
     for (name, id) in mappings {

@@ -49,23 +49,25 @@ pub fn create_refresh_token(
     caller: &Caller,
 ) -> TxResult<(), NotImportedError> {
     let write_access = access::authorize(tx, &realm.key, caller, Permission::Operate)?;
-    let (Some(owner), Some(client)) =
-        (user::get(tx, &realm.key, user_id)?, client::get(tx, &realm.key, &imported.client)?)
-    else {
-        return fail(NotImportedError("the token's user or client was deleted here"));
+    let Some(owner) = user::get(tx, &realm.key, user_id)? else {
+        return fail(NotImportedError("the token's user was deleted here"));
+    };
+    let Some(client) = client::get(tx, &realm.key, &imported.client)? else {
+        return fail(NotImportedError("the token's client was deleted here"));
     };
     if owner.row.status()? != UserStatus::Active {
         return fail(NotImportedError("the token's user is suspended"));
     }
     // The token's age cannot be compared with these markers, so any one of them revokes it.
+    let consent = (realm.key.clone(), user_id, imported.client.clone());
     let revocations = [
-        tx.marker::<RealmNotBefore>(&realm.key)?,
-        tx.marker::<UserNotBefore>(&owner.key)?,
-        tx.marker::<ClientNotBefore>(&client.key)?,
-        tx.marker::<ConsentNotBefore>(&(realm.key.clone(), user_id, imported.client.clone()))?,
+        (tx.marker::<RealmNotBefore>(&realm.key)?, "all tokens of the realm were revoked here"),
+        (tx.marker::<UserNotBefore>(&owner.key)?, "all tokens of the user were revoked here"),
+        (tx.marker::<ClientNotBefore>(&client.key)?, "all tokens of the client were revoked here"),
+        (tx.marker::<ConsentNotBefore>(&consent)?, "the user's consent to the client was revoked here"),
     ];
-    if revocations.iter().any(Option::is_some) {
-        return fail(NotImportedError("all tokens of the user, the client or the realm were revoked here"));
+    if let Some((_, reason)) = revocations.iter().find(|(marker, _)| marker.is_some()) {
+        return fail(NotImportedError(reason));
     }
     let now = tx.now().0;
     let expires_ms = if imported.expires_ms == 0 { u64::MAX } else { imported.expires_ms }.min(now + MAX_LIFETIME_MS);
