@@ -7,7 +7,7 @@ use calamine::{Cell, Data, DataRef, Reader as _, Sheet, SheetVisible, Sheets};
 use zeroize::Zeroizing;
 
 use super::workbook_limits::{self, WorkbookError, WorkbookSize};
-use super::xls_limits;
+use super::xls_limits::XlsRecords;
 
 /// No user list is wider than this. A stray cell far to the right would otherwise make every row that long.
 const MAX_COLUMNS: u32 = 256;
@@ -86,10 +86,10 @@ pub(super) fn convert_to_csv(bytes: &[u8], requested: Option<&str>) -> io::Resul
         workbook_limits::check_archive(bytes).map_err(io::Error::other)?;
         open(bytes)?
     } else {
-        let without_cells = xls_limits::keep_sheets(bytes, |_| false).map_err(io::Error::other)?;
-        let sheets = open(&without_cells)?.sheets_metadata().to_vec();
+        let records = XlsRecords::read(bytes).map_err(io::Error::other)?;
+        let sheets = open(&records.to_outline().map_err(io::Error::other)?)?.sheets_metadata().to_vec();
         let is_needed = |index| sheets.get(index).is_some_and(is_candidate);
-        reduced = xls_limits::keep_sheets(bytes, is_needed).map_err(io::Error::other)?;
+        reduced = records.into_file(is_needed).map_err(io::Error::other)?;
         open(&reduced)?
     };
     let mut size = WorkbookSize::default();

@@ -20,6 +20,8 @@ const MAX_CELLS: u64 = 2_000_000;
 pub(super) enum WorkbookError {
     #[error("cannot be read as a workbook; is it damaged or password-protected?")]
     Unreadable,
+    #[error("is protected by a password; save it without one")]
+    Encrypted,
     #[error("is larger than 256 MiB when unpacked; save its sheet of users as CSV")]
     UnpackedTooLarge,
     #[error("has a cell that is larger than 1 MiB")]

@@ -3,7 +3,7 @@
 //!
 //! [MS-XLS]: https://learn.microsoft.com/openspecs/office_file_formats/ms-xls
 
-use std::io::{self, Cursor, Read as _, Write as _};
+use std::io::{Cursor, Read as _, Write as _};
 
 use zeroize::Zeroizing;
 
@@ -11,6 +11,8 @@ use super::workbook_limits::{WorkbookError, WorkbookSize};
 
 const END_OF_SHEET: u64 = 0x000A;
 const CONTINUE: u64 = 0x003C;
+const ENCRYPTION: u64 = 0x002F;
+const CODE_PAGE: u64 = 0x0042;
 const SHEET: u64 = 0x0085;
 const SHARED_STRINGS: u64 = 0x00FC;
 const SHARED_STRING_CELL: u64 = 0x00FD;
@@ -19,6 +21,9 @@ const START_OF_SHEET: u64 = 0x0809;
 const NUMBER_RUN: u64 = 0x00BD;
 /// The other records that begin with the row and column of a cell that has content.
 const OTHER_CELLS: [u64; 6] = [0x0006, 0x00D6, 0x0203, 0x0204, 0x0205, 0x027E];
+
+/// Enough records for a thousand sheets.
+const MAX_OUTLINE_RECORDS: usize = 1024;
 
 /// The size of a whole sheet in this format.
 const MAX_SHEET_CELLS: u64 = 65_536 * 256;
@@ -157,27 +162,53 @@ fn empty_sheets(stream: &mut [u8], is_needed: impl Fn(usize) -> bool) -> Option<
     Some(())
 }
 
-/// Returns a checked copy of an XLS file in which only the needed sheets have content. The parser reads all sheets when
-/// it opens a file, so a stray cell in any other sheet would exceed the limits.
-pub(super) fn keep_sheets(
-    bytes: &[u8],
-    is_needed: impl Fn(usize) -> bool,
-) -> Result<Zeroizing<Vec<u8>>, WorkbookError> {
-    let unreadable = |_: io::Error| WorkbookError::Unreadable;
-    let mut copy = Zeroizing::new(bytes.to_vec());
-    let mut file = cfb::CompoundFile::open(Cursor::new(copy.as_mut_slice())).map_err(unreadable)?;
-    // Excel 95 uses the second name.
-    let name = if file.is_stream("Workbook") { "Workbook" } else { "Book" };
-    let mut stream = Zeroizing::new(Vec::new());
-    let read = file.open_stream(name).and_then(|content| content.take(bytes.len() as u64).read_to_end(&mut stream));
-    read.map_err(unreadable)?;
-    empty_sheets(&mut stream, is_needed).ok_or(WorkbookError::Unreadable)?;
-    check_stream(&stream)?;
-    let written =
-        file.open_stream(name).and_then(|mut content| content.write_all(&stream).and_then(|()| content.flush()));
-    written.map_err(unreadable)?;
-    drop(file);
-    Ok(copy)
+fn to_file(stream: &[u8]) -> Result<Zeroizing<Vec<u8>>, WorkbookError> {
+    let mut bytes = Zeroizing::new(Vec::with_capacity(stream.len() + stream.len() / 64 + 8192));
+    let mut write = || {
+        let mut file = cfb::CompoundFile::create_with_version(cfb::Version::V3, Cursor::new(&mut *bytes))?;
+        let mut content = file.create_stream("Workbook")?;
+        content.write_all(stream)?;
+        content.flush()
+    };
+    write().map_err(|_| WorkbookError::Unreadable)?;
+    Ok(bytes)
+}
+
+/// The records of an XLS file. The parser reads all sheets when it opens a file, so it is given reduced copies.
+pub(super) struct XlsRecords(Zeroizing<Vec<u8>>);
+
+impl XlsRecords {
+    pub(super) fn read(bytes: &[u8]) -> Result<Self, WorkbookError> {
+        let mut file = cfb::CompoundFile::open(Cursor::new(bytes)).map_err(|_| WorkbookError::Unreadable)?;
+        // Excel 95 uses the second name.
+        let name = if file.is_stream("Workbook") { "Workbook" } else { "Book" };
+        let mut stream = Zeroizing::new(Vec::with_capacity(bytes.len()));
+        let read = file.open_stream(name).and_then(|content| content.take(bytes.len() as u64).read_to_end(&mut stream));
+        read.map_err(|_| WorkbookError::Unreadable)?;
+        if iter_global_records(&stream).any(|(kind, _)| kind == ENCRYPTION) {
+            return Err(WorkbookError::Encrypted);
+        }
+        Ok(Self(stream))
+    }
+
+    /// Builds a file that has only the names and the visibility of the sheets.
+    pub(super) fn to_outline(&self) -> Result<Zeroizing<Vec<u8>>, WorkbookError> {
+        let kept = iter_global_records(&self.0).filter(|(kind, _)| [START_OF_SHEET, CODE_PAGE, SHEET].contains(kind));
+        let mut stream = Vec::new();
+        for (kind, data) in kept.take(MAX_OUTLINE_RECORDS).chain([(END_OF_SHEET, &[][..])]) {
+            stream.extend([kind, data.len() as u64].iter().flat_map(|field| field.to_le_bytes().into_iter().take(2)));
+            stream.extend(data);
+        }
+        empty_sheets(&mut stream, |_| false).ok_or(WorkbookError::Unreadable)?;
+        to_file(&stream)
+    }
+
+    /// Checks the needed sheets, and builds a file in which all others are empty.
+    pub(super) fn into_file(mut self, is_needed: impl Fn(usize) -> bool) -> Result<Zeroizing<Vec<u8>>, WorkbookError> {
+        empty_sheets(&mut self.0, is_needed).ok_or(WorkbookError::Unreadable)?;
+        check_stream(&self.0)?;
+        to_file(&self.0)
+    }
 }
 
 #[cfg(test)]
@@ -227,10 +258,7 @@ mod tests {
         };
         let first = start.len() + 2 * entry(0, 0, 0).len() + end.len();
         let (visible, hidden) = (entry(first, 0, b'u'), entry(first + users.len(), 1, b'n'));
-        let mut file = cfb::CompoundFile::create_with_version(cfb::Version::V3, Cursor::new(Vec::new())).unwrap();
-        let stream = [start, visible, hidden, end, users, notes, vec![0; 4096]].concat();
-        file.create_stream("Workbook").unwrap().write_all(&stream).unwrap();
-        let bytes = file.into_inner().into_inner();
+        let bytes = to_file(&[start, visible, hidden, end, users, notes].concat()).unwrap();
         let convert = |sheet| super::super::workbook::convert_to_csv(&bytes, sheet).map(|csv| csv.to_string());
         assert_eq!(convert(None).unwrap(), "\"x\"\n");
         assert_eq!(convert(Some("n")).unwrap_err().to_string(), WorkbookError::TooManyCells.to_string());
