@@ -40,7 +40,8 @@ impl VomsConfig {
     /// Returns the address at which this node serves a VO, given the VO's own port.
     #[must_use]
     pub fn listen_address(&self, vo: &str, port: u16) -> SocketAddr {
-        SocketAddr::new(self.address, self.ports.get(vo).copied().unwrap_or(port))
+        let own_port = self.ports.iter().find(|(name, _)| name.eq_ignore_ascii_case(vo)).map(|(_, port)| *port);
+        SocketAddr::new(self.address, own_port.unwrap_or(port))
     }
 
     pub(super) fn check(&self, report: &mut ConfigReport) {

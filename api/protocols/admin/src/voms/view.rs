@@ -130,7 +130,9 @@ fn describe_problem(name: &str, problem: &VoProblem) -> String {
             format!("the realm has no top-level group {name}, so this VO has no members: create the group")
         }
         VoProblem::GroupMisnamed(group) => {
-            format!("this VO has no members, because its group is called {group}: rename it to {name}")
+            format!(
+                "this VO has no members, because its group is called {group}: rename it to {name}, or create the VO again as {group}"
+            )
         }
         VoProblem::CertificateMissing => "no certificate has been imported yet, so the VO issues nothing".to_owned(),
         VoProblem::CertificateExpired => "the signer's certificate has expired: renew it".to_owned(),

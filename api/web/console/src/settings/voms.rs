@@ -3,7 +3,7 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{AbortError, StoredRecord, TxDecision, View};
+use raft_store_core::{AbortError, Freshness, StoredRecord, TxDecision, View};
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::access::Permission;
@@ -173,7 +173,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     }
     let lang = request.lang();
     let not_found = || request.page.fail(PageErrorKind::NotFound);
-    let name = VoName::parse(requested_name(&request)).map_err(|_| not_found())?;
+    let find = |view: &View<'_>| voms::find_ignoring_case(view, request.realm(), requested_name(&request));
+    let name = request.page.view(Freshness::Linearizable, find).await?.ok_or_else(not_found)?.key.1;
     let result = request.transact(|tx| {
         request.authorize_read(tx, Permission::Administer)?;
         let Some(vo) = voms::get(tx, request.realm(), &name)? else { return Ok(TxDecision::NoWrite(None)) };
