@@ -59,7 +59,6 @@ impl ImportStage {
             ImportRecordKind::Application(_) | ImportRecordKind::GroupRequest { .. } => (15, "requests", true),
             ImportRecordKind::PairwiseSubject { .. } => (16, "pairwise subjects", false),
             ImportRecordKind::Approval(_) => (17, "approvals", false),
-            // Some claims withhold roles, so they must exist before any user has one.
             ImportRecordKind::Claim { .. } => (18, "custom claims", true),
             ImportRecordKind::AppRole { .. } => (19, "roles of applications", true),
             ImportRecordKind::AppRoleHolder { .. } => (20, "holders of roles", false),

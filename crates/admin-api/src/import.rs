@@ -4,6 +4,8 @@
 //! Each record has a *key*, by which later runs recognise it and other records refer to it. Times are in ms since the
 //! Unix epoch; zero means unknown or never.
 
+use std::collections::BTreeMap;
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -156,6 +158,10 @@ records! {
         last_used_ms: u64,
         /// The SHA-256 digests of the client's registration access tokens, in base64, newest first.
         registration_tokens: Vec<String>,
+        /// The custom claims that narrow the roles in the client's tokens, by name. They are saved with the client,
+        /// which is suspended if one of them cannot be.
+        #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+        role_filters: BTreeMap<String, SetClaimRequest>,
     }
     /// A user's grant to a client: a refresh token or a consent.
     #[schemars(rename = "FormerGrant")]

@@ -8,7 +8,7 @@ use crate::fixture::{Fixture, ImportReport, client, decode_jwt_part};
 use crate::keycloak_export::SECRET;
 
 /// Builds a mapper whose claim is in all tokens.
-fn mapper(kind: &str, claim: &str, mut config: Value) -> Value {
+pub(crate) fn mapper(kind: &str, claim: &str, mut config: Value) -> Value {
     for (name, value) in [("claim.name", claim), ("access.token.claim", "true"), ("id.token.claim", "true")] {
         config[name] = value.into();
     }
@@ -18,6 +18,16 @@ fn mapper(kind: &str, claim: &str, mut config: Value) -> Value {
 fn audience_mapper(audience: &str) -> Value {
     let config = json!({ "included.custom.audience": audience, "access.token.claim": "true" });
     json!({ "name": audience, "protocolMapper": "oidc-audience-mapper", "config": config })
+}
+
+/// Builds Keycloak's built-in scope `roles`.
+pub(crate) fn roles_scope() -> Value {
+    let mappers =
+        [("realm", "realm_access.roles"), ("client", "resource_access.${client_id}.roles")].map(|(kind, claim)| {
+            let config = json!({ "claim.name": claim, "access.token.claim": "true", "multivalued": "true" });
+            json!({ "name": kind, "protocolMapper": format!("oidc-usermodel-{kind}-role-mapper"), "config": config })
+        });
+    json!({ "name": "roles", "protocolMappers": mappers })
 }
 
 fn realm() -> Value {
@@ -66,6 +76,7 @@ fn realm() -> Value {
         "clientScopes": [
             { "name": "shelf", "protocolMappers": [audience_mapper("shelf-api"), flat_roles] },
             { "name": "archive", "protocolMappers": [audience_mapper("archive-api"), attribute("floor", "level", "String", false)] },
+            roles_scope(),
         ],
         "users": [{
             "username": "kai", "enabled": true, "firstName": "Kai", "lastName": "Wood", "email": "kai@lab.example",
@@ -84,7 +95,7 @@ async fn import_realm() -> Result<(Fixture, ImportReport)> {
     Ok((fixture, report))
 }
 
-async fn sign_in(fixture: &Fixture, client_id: &str, params: &[(&str, &str)]) -> Result<TokenSet> {
+pub(crate) async fn sign_in(fixture: &Fixture, client_id: &str, params: &[(&str, &str)]) -> Result<TokenSet> {
     let form = [&[("grant_type", "password"), ("username", "kai"), ("password", PASSWORD)], params].concat();
     TokenSet::from_response(fixture.endpoint().post_as_client("/token", &client(client_id, SECRET), &form).await?)
 }
@@ -179,8 +190,7 @@ async fn standard_claims_are_withheld_where_keycloak_did_not_release_them() -> R
     let mut email = mapper("usermodel-property", "email", json!({ "user.attribute": "email" }));
     email["config"]["access.token.claim"] = "false".into();
     let flat_roles = realm["clientScopes"][0]["protocolMappers"][1].clone();
-    realm["clientScopes"] =
-        json!([{ "name": "email", "attributes": { "include.in.token.scope": "false" }, "protocolMappers": [email] }]);
+    realm["clientScopes"] = json!([{ "name": "email", "attributes": { "include.in.token.scope": "false" }, "protocolMappers": [email] }, roles_scope()]);
     realm["clients"][0]["defaultClientScopes"] = json!(["email", "attr"]);
     realm["clients"][0]["optionalClientScopes"] = json!(["roles"]);
     realm["clients"][0]["protocolMappers"] = json!([flat_roles, audience_mapper("two words")]);

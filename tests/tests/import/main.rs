@@ -15,6 +15,7 @@ mod interrupted;
 mod keycloak;
 mod keycloak_conditions;
 mod keycloak_export;
+mod keycloak_roles;
 mod keycloak_tokens;
 mod ldif;
 mod limits;

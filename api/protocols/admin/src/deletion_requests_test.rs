@@ -34,3 +34,18 @@ async fn deletion_requests_are_listed_approved_and_rejected() {
     assert_eq!(node.get("/v1/realms/vo/users/name:bob").await.status, 200);
     assert!(node.get(REQUESTS).await.json()["requests"].as_array().unwrap().is_empty());
 }
+
+#[tokio::test]
+async fn administrators_hear_of_a_request_while_emails_are_on_hold() {
+    let node = TestNode::with_realm().await;
+    let settings = r#"{"settings":{"mail_language":"en","requests_mail":"office@lab.example","hold_emails":true}}"#;
+    assert_eq!(node.call("PATCH", "/v1/realms/vo", &[], settings).await.status, 200);
+    let test_realm = TestRealm { memory_store: node.store.clone() };
+    test_realm.insert_user(UserId([1; 16]), "alice", "", Some(&cheap_password_hash()));
+    let session = test_realm.sign_in_user("alice");
+    test_realm.run_operation(|tx| {
+        let caller = Caller::session(&session::validate(tx, &vo(), &session.hash())?.unwrap(), None, "r1");
+        deletion_request::create(tx, &realm::get(tx, &vo())?.unwrap(), UserId([1; 16]), [1; 10], &caller)
+    });
+    assert_eq!(node.get("/v1/cluster/messages").await.json()["messages"][0]["about"], "deletion-requested");
+}

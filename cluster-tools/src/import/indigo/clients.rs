@@ -252,6 +252,7 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) 
             created_ms: row.timestamp_ms("created_at"),
             last_used_ms: last_used.find_first(row_id).map_or(0, |row| row.timestamp_ms("last_used")),
             registration_tokens: tokens.remove(row_id).unwrap_or_default(),
+            ..ImportedClient::default()
         };
         plan.add_record(row_ref, client_key(id), ImportRecordKind::Client(Box::new(client)));
     }

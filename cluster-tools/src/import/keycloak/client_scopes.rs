@@ -1,5 +1,7 @@
 //! The client scopes that a client holds, and those that Keycloak adds to each of its requests.
 
+use std::collections::BTreeSet;
+
 use serde_json::Value;
 
 use super::{array_field, get_bool, get_field, get_str, get_strs, roles};
@@ -20,6 +22,12 @@ pub(super) struct AssignedScope<'a> {
     /// The realm's definition, or null if the export has none.
     pub(super) definition: &'a Value,
     pub(super) is_default: bool,
+    /// The realm roles that are mapped to the scope.
+    pub(super) required_roles: BTreeSet<&'a str>,
+    /// Whether Keycloak applies the scope only to users who have one of its realm or client roles.
+    pub(super) is_limited_to_roles: bool,
+    /// Whether the holders of some client's role qualify too, which no expression can test.
+    pub(super) has_client_roles: bool,
 }
 
 impl<'a> AssignedScope<'a> {
@@ -55,6 +63,9 @@ pub(super) struct ClientScopes<'a> {
     pub(super) privileged: Vec<&'a str>,
     /// The scopes that are dropped because Keycloak grants them only to the holders of certain roles.
     pub(super) role_restricted: Vec<&'a str>,
+    /// Whether the client has the scope `roles`, but the realm does not. Keycloak creates its built-in scopes only for a
+    /// file that defines none.
+    pub(super) has_undefined_roles_scope: bool,
 }
 
 impl<'a> ClientScopes<'a> {
@@ -75,10 +86,15 @@ impl<'a> ClientScopes<'a> {
                 name,
                 definition: definition.unwrap_or(&Value::Null),
                 is_default: defaults.contains(&name),
+                required_roles: roles::list_allowed_realm_roles(realm, None, &[name]),
+                is_limited_to_roles: roles::is_scope_limited_to_roles(realm, name),
+                has_client_roles: roles::has_client_roles(realm, name),
             };
+            scopes.has_undefined_roles_scope |=
+                name == "roles" && definition.is_none() && get_field(realm, "clientScopes").is_array();
             if PRIVILEGED_PREFIXES.iter().any(|prefix| name.starts_with(prefix)) {
                 scopes.privileged.push(name);
-            } else if roles::is_scope_limited_to_roles(realm, name) && !scope.only_lists_roles() {
+            } else if scope.is_limited_to_roles && !scope.only_lists_roles() {
                 scopes.role_restricted.push(name);
             } else {
                 scopes.held.push(scope);

@@ -1,6 +1,6 @@
 //! Gives an imported client the claims, audiences and default scopes that its tokens had in Keycloak.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Map, Value, json};
 use woad_admin_api::claim::SetClaimRequest;
@@ -26,6 +26,11 @@ pub(super) struct RealmContext<'a> {
 fn report_dropped_scopes(plan: &mut ImportPlan, id: &str, scopes: &ClientScopes<'_>) {
     for scope in &scopes.privileged {
         let reason = format!("without the scope {scope}, which grants privileges in Woad");
+        plan.report_row(RowVerdict::Altered, ("clients", id), reason);
+    }
+    if scopes.has_undefined_roles_scope {
+        let reason =
+            "tokens get no roles from the scope roles, because the file defines client scopes, but not this one";
         plan.report_row(RowVerdict::Altered, ("clients", id), reason);
     }
     if !scopes.role_restricted.is_empty() {
@@ -79,13 +84,30 @@ fn format_audience_command(realm_id: &str, id: &str, audiences: &[&str], role_au
     shlex::try_join(words).unwrap_or_default()
 }
 
-/// Adds a client's custom claims to the plan, and returns the client's fields that determine its tokens.
+/// Reports the roles that a client's tokens had in Keycloak because of a scope that a request must name.
+fn report_roles_of_optional_scopes(plan: &mut ImportPlan, realm: &Value, id: &str, scopes: &ClientScopes<'_>) {
+    for scope in scopes.held.iter().filter(|scope| !scope.is_default && !scope.required_roles.is_empty()) {
+        let defaults = roles::list_allowed_realm_roles(realm, Some(id), &scopes.iter_defaults().collect::<Vec<_>>());
+        let missing: Vec<&str> = scope.required_roles.difference(&defaults).copied().collect();
+        if !missing.is_empty() {
+            let reason = format!(
+                "tokens lack the realm roles of the optional scope {} ({}): add them to the claim realm_access",
+                scope.name,
+                missing.join(", ")
+            );
+            plan.report_row(RowVerdict::Urgent, ("clients", id), reason);
+        }
+    }
+}
+
+/// Adds a client's custom claims to the plan. Returns the client's fields that determine its tokens, and the claims
+/// that narrow its roles.
 pub(super) fn add_to_plan(
     plan: &mut ImportPlan,
     omissions: &mut Omissions,
     client: &Value,
     RealmContext { realm, attributes, clients_with_roles, target_id }: &RealmContext<'_>,
-) -> Map<String, Value> {
+) -> (Map<String, Value>, BTreeMap<String, SetClaimRequest>) {
     let id = get_str(client, "clientId");
     let scopes = ClientScopes::resolve(client, realm);
     report_dropped_scopes(plan, id, &scopes);
@@ -95,11 +117,17 @@ pub(super) fn add_to_plan(
         client_id: id,
         scopes: &scopes,
         attributes,
-        allowed_realm_roles: (!has_full_scope).then(|| roles::list_allowed_realm_roles(realm, id, &default_scopes)),
+        allowed_realm_roles: (!has_full_scope)
+            .then(|| roles::list_allowed_realm_roles(realm, Some(id), &default_scopes)),
         other_clients_with_roles: clients_with_roles.iter().copied().filter(|other| *other != id).collect(),
     };
     let translated = mappers::translate_all(omissions, client, &context);
+    let is_role_filter = |(name, _): &&(String, _)| mappers::ROLE_CLAIMS.contains(&name.as_str());
+    let role_filters = translated.claims.iter().filter(is_role_filter).cloned().collect();
     add_claims(plan, id, translated.claims);
+    if !has_full_scope {
+        report_roles_of_optional_scopes(plan, realm, id, &scopes);
+    }
     let audiences: BTreeSet<&str> = translated.audiences.iter().map(|(_, audience)| *audience).collect();
     report_audience_conditions(plan, client, &audiences, realm);
     let mut default_audiences = Vec::new();
@@ -112,7 +140,12 @@ pub(super) fn add_to_plan(
     }
     let (role_audiences, mut others): (Vec<&str>, Vec<&str>) =
         translated.role_owners.iter().partition(|other| has_full_scope && audiences.contains(*other));
-    others.retain(|other| has_full_scope || roles::has_scope_mapping(realm, id, other));
+    for other in role_audiences.iter().filter(|other| !default_audiences.contains(other)) {
+        let reason = format!("tokens have the user's roles in {other} only with the scope that adds this audience");
+        plan.report_row(RowVerdict::Altered, ("clients", id), reason);
+    }
+    let held: Vec<&str> = scopes.held.iter().map(|scope| scope.name).collect();
+    others.retain(|other| has_full_scope || roles::has_scope_mapping(realm, id, &held, other));
     if !others.is_empty() {
         let names: Vec<&str> = others.iter().copied().take(MAX_LISTED_CLIENTS).collect();
         let reason = format!(
@@ -132,5 +165,5 @@ pub(super) fn add_to_plan(
         ("scope_audiences", json!(scope_audiences)),
         ("role_audiences", json!(role_audiences)),
     ];
-    fields.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
+    (fields.into_iter().map(|(name, value)| (name.to_owned(), value)).collect(), role_filters)
 }

@@ -177,7 +177,12 @@ fn add_client(
         plan.report_row(RowVerdict::Urgent, row_ref, "without its authorization policies");
     }
     let mut fields = std::mem::take(fields.as_object_mut().ok_or("it has no fields")?);
-    fields.extend(client_tokens::add_to_plan(plan, omissions, client, context));
+    if is_set(get_field(client, "attributes"), "client.use.lightweight.access.token.enabled") {
+        let reason = "gets full access tokens, with roles and user claims, because Woad has no lightweight ones";
+        plan.report_row(RowVerdict::Urgent, row_ref, reason);
+    }
+    let (token_fields, role_filters) = client_tokens::add_to_plan(plan, omissions, client, context);
+    fields.extend(token_fields);
     let is_restricted = add_flow_conditions(plan, &mut fields, client, context);
     fields.retain(|_, value| prune_empty(value));
     let imported = ImportedClient {
@@ -185,6 +190,7 @@ fn add_client(
         fields,
         secret: unmasked_secret(get_str(client, "secret")),
         disabled: !is_enabled(client) || is_restricted,
+        role_filters,
         ..ImportedClient::default()
     };
     plan.add_record(row_ref, client_key(id), ImportRecordKind::Client(Box::new(imported)));

@@ -75,12 +75,18 @@ pub(super) fn list_clients_with_roles(export: &RealmExport) -> BTreeSet<&str> {
     defined.chain(assigned).filter(|(id, role)| map_role_name(id, role).is_some()).map(|(id, _)| id.as_str()).collect()
 }
 
+fn is_mapped_to(mapping: &Value, client: Option<&str>, scopes: &[&str]) -> bool {
+    Some(get_str(mapping, "client")) == client || scopes.contains(&get_str(mapping, "clientScope"))
+}
+
 /// Lists the realm roles that a client without `fullScopeAllowed` may see: those that are mapped to it or to one of
 /// these scopes, and the roles that they include.
-pub(super) fn list_allowed_realm_roles<'a>(realm: &'a Value, client: &str, scopes: &[&str]) -> BTreeSet<&'a str> {
-    let applies =
-        |mapping: &&Value| get_str(mapping, "client") == client || scopes.contains(&get_str(mapping, "clientScope"));
-    let mappings = array_field(realm, "scopeMappings").iter().filter(applies);
+pub(super) fn list_allowed_realm_roles<'a>(
+    realm: &'a Value,
+    client: Option<&str>,
+    scopes: &[&str],
+) -> BTreeSet<&'a str> {
+    let mappings = array_field(realm, "scopeMappings").iter().filter(|mapping| is_mapped_to(mapping, client, scopes));
     let mut pending: Vec<&str> = mappings.flat_map(|mapping| get_strs(mapping, "roles")).collect();
     let mut allowed = BTreeSet::new();
     while let Some(name) = pending.pop() {
@@ -93,11 +99,23 @@ pub(super) fn list_allowed_realm_roles<'a>(realm: &'a Value, client: &str, scope
     allowed
 }
 
-/// Returns whether some roles of `other` are mapped to a client, so that it may see them.
-pub(super) fn has_scope_mapping(realm: &Value, client: &str, other: &str) -> bool {
-    array_field(get_field(realm, "clientScopeMappings"), other)
-        .iter()
-        .any(|mapping| get_str(mapping, "client") == client)
+/// Returns whether a client may see some roles of `other`, because they, or a realm role that includes them, are mapped
+/// to it or to one of these scopes.
+pub(super) fn has_scope_mapping(realm: &Value, client: &str, scopes: &[&str], other: &str) -> bool {
+    let allowed = list_allowed_realm_roles(realm, Some(client), scopes);
+    let includes_other = |role: &Value| {
+        allowed.contains(get_str(role, "name"))
+            && !get_strs(get_field(get_field(role, "composites"), "client"), other).is_empty()
+    };
+    let mut mappings = array_field(get_field(realm, "clientScopeMappings"), other).iter();
+    mappings.any(|mapping| is_mapped_to(mapping, Some(client), scopes))
+        || array_field(get_field(realm, "roles"), "realm").iter().any(includes_other)
+}
+
+/// Returns whether roles of some client are mapped to a scope.
+pub(super) fn has_client_roles(realm: &Value, scope: &str) -> bool {
+    let by_client = get_field(realm, "clientScopeMappings").as_object().into_iter().flat_map(Map::values);
+    by_client.filter_map(Value::as_array).flatten().any(|mapping| is_mapped_to(mapping, None, &[scope]))
 }
 
 /// Returns the maximum nesting depth of the roles that a role includes. Included roles must be imported first.

@@ -4,9 +4,11 @@ use woad_admin_api::import::ImportedClient;
 use woad_identity::ClientId;
 use woad_identity::clients::client::{self, registration};
 use woad_identity::lifecycle::import::{self, ImportedSecret, LedgerEntry};
+use woad_identity::tokens::custom_claim::{self, ClaimOwner};
 use woad_identity::transaction_step::TransactionStep as _;
 
 use super::{ComparisonResult, ImportError, ImportedRecord, Importer, decode_sha256, describe_differences, reject};
+use crate::claims::to_definition;
 
 fn parse_client(imported: &ImportedClient) -> Result<import::ImportedClient, ImportError> {
     Ok(import::ImportedClient {
@@ -33,7 +35,20 @@ fn parse_client(imported: &ImportedClient) -> Result<import::ImportedClient, Imp
 
 impl Importer<'_, '_, '_> {
     pub(super) fn import_client(&mut self, imported: &ImportedClient) -> Result<ImportedRecord, ImportError> {
-        let notes = import::create_client(self.tx, &self.realm, &parse_client(imported)?, self.caller).into_result()?;
+        let parsed = parse_client(imported)?;
+        let mut notes = import::create_client(self.tx, &self.realm, &parsed, self.caller).into_result()?;
+        let owner = ClaimOwner::Client(parsed.id.clone());
+        for (name, filter) in &imported.role_filters {
+            let definition = to_definition(filter.clone());
+            let saved = custom_claim::set(self.tx, &self.realm.key, &owner, name, &definition, self.caller)?;
+            if let Err(error) = saved.into_inner() {
+                client::set_active(self.tx, &self.realm.key, &parsed.id, false, self.caller).into_result()?;
+                notes.push(format!(
+                    "is suspended, because its tokens would have more roles than at the source: the claim {name}, which \
+                     withholds them, cannot be saved ({error})"
+                ));
+            }
+        }
         Ok(ImportedRecord { suspended: imported.disabled, notes, ..ImportedRecord::default() })
     }
 

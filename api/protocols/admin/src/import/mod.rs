@@ -234,6 +234,7 @@ impl Importer<'_, '_, '_> {
         match &record.content {
             ImportRecordKind::User(imported) => self.compare_user(imported, password, &record.key, entry),
             ImportRecordKind::Client(imported) => self.compare_client(imported, &record.key, entry),
+            ImportRecordKind::Claim { client, name, definition } => self.compare_claim(client, name, definition),
             ImportRecordKind::RefreshToken(grant) => self.compare_token(grant),
             ImportRecordKind::Group(imported) => self.compare_group(imported, GroupId(entry.id)),
             ImportRecordKind::AppRole { role, .. } => {

@@ -23,6 +23,7 @@ pub(super) use attribute_usage::AttributeUsage;
 use merge::MergedClaims;
 use restrictions::{ClaimRelease, StandardClaims};
 use standard::MapperKind;
+pub(super) use standard::ROLE_CLAIMS;
 
 const ACCESS_TOKEN: &str = "access_token";
 const INTROSPECTION: &str = "introspection";
@@ -103,7 +104,11 @@ impl<'a> MapperTranslator<'a, '_> {
     }
 
     fn add_claims(&mut self, mapper: &'a Value, scope: Option<&AssignedScope<'a>>, label: &str) -> Result<(), String> {
-        for value in translate::translate(mapper, self.context)? {
+        for mut value in translate::translate(mapper, self.context)? {
+            if let Some(condition) = scope.and_then(restrictions::format_role_condition) {
+                let empty = if value.value_type == "list" { "[]" } else { "none" };
+                value.expression = format!("(({}) if {condition} else {empty})", value.expression);
+            }
             if value.path.len() > MAX_CLAIM_DEPTH {
                 return Err(format!("its claim is nested more than {MAX_CLAIM_DEPTH} levels deep"));
             }
@@ -140,15 +145,19 @@ impl<'a> MapperTranslator<'a, '_> {
             MapperKind::Standard(claim) => {
                 let release = ClaimRelease {
                     destinations: list_destinations(config),
-                    scope: scope.and_then(AssignedScope::to_condition),
+                    condition: scope.and_then(restrictions::format_scope_condition),
                     role_owner: get_str(config, "usermodel.clientRoleMapping.clientId"),
                 };
                 self.standard_claims.add(claim, release);
             }
+            MapperKind::Custom if get_str(mapper, "protocolMapper") == "oidc-role-name-mapper" => {
+                let [old, new] = ["role", "new.role.name"].map(|member| get_str(config, member));
+                let reason =
+                    format!("tokens have the role {old} instead of {new}, because Woad has no counterpart of {label}");
+                return self.report(RowVerdict::Urgent, reason);
+            }
             MapperKind::Custom
-                if standard::ROLE_CLAIMS
-                    .iter()
-                    .any(|claim| get_str(config, "claim.name").split('.').next() == Some(claim)) =>
+                if ROLE_CLAIMS.iter().any(|claim| get_str(config, "claim.name").split('.').next() == Some(claim)) =>
             {
                 let reason = format!(
                     "tokens lack the claims of {label}, because Woad puts only the user's unchanged roles there"
@@ -169,6 +178,9 @@ impl<'a> MapperTranslator<'a, '_> {
                 }
             }
         }
+        if is_set(config, "access.token.claim") && get_bool(config, "introspection.token.claim") == Some(false) {
+            self.report(RowVerdict::Altered, format!("introspection also returns the claims of {label}"));
+        }
         self.omissions.check_members("mapper settings", name, config);
     }
 
@@ -177,8 +189,15 @@ impl<'a> MapperTranslator<'a, '_> {
             return self
                 .report(RowVerdict::Altered, format!("without the claims of the optional scope {}", scope.name));
         }
-        if scope.name == "roles" && scope.definition.is_null() {
-            self.standard_claims.add_built_in_roles(scope.to_condition());
+        if scope.name == "roles" && scope.definition.is_null() && !self.context.scopes.has_undefined_roles_scope {
+            self.standard_claims.add_built_in_roles(scope);
+        }
+        if scope.has_client_roles {
+            let reason = format!(
+                "tokens lack the claims of the scope {} for users who have only a client role that is mapped to it",
+                scope.name
+            );
+            self.report(RowVerdict::Urgent, reason);
         }
         for mapper in array_field(scope.definition, "protocolMappers") {
             self.add_mapper(mapper, Some(scope));
@@ -225,7 +244,8 @@ pub(super) fn translate_all<'a>(
     scopes.for_each(|scope| translator.report_additional_claims(scope));
     for claim in translator.standard_claims.list_inexact(context).collect::<Vec<_>>() {
         let reason = format!(
-            "ID tokens and userinfo may have other roles in {claim} than in Keycloak: check with woadctl explain token"
+            "ID tokens, userinfo and introspection may have other roles in {claim} than in Keycloak: check with woadctl \
+             explain token"
         );
         translator.report(RowVerdict::Urgent, reason);
     }

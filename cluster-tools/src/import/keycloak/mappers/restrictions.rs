@@ -6,7 +6,8 @@ use woad_admin_api::claim::SetClaimRequest;
 
 use super::standard::{PROFILE_CLAIMS, REALM_ACCESS, RESOURCE_ACCESS, ROLE_CLAIMS};
 use super::translate::{format_literal, quote};
-use super::{ACCESS_TOKEN, MapperContext, TOKEN_DESTINATIONS};
+use super::{ACCESS_TOKEN, INTROSPECTION, MapperContext, TOKEN_DESTINATIONS};
+use crate::import::keycloak::client_scopes::AssignedScope;
 
 /// The member of a role filter that stands for all members.
 const ANY_MEMBER: &str = "*";
@@ -14,13 +15,17 @@ const ANY_MEMBER: &str = "*";
 /// The effect of one mapper for a standard claim.
 pub(super) struct ClaimRelease<'a> {
     pub(super) destinations: Vec<&'static str>,
-    /// The scope that a token needs, if any.
-    pub(super) scope: Option<&'a str>,
+    /// The condition under which the mapper applies, if any.
+    pub(super) condition: Option<String>,
     /// The only client whose roles the mapper lists; empty for all clients, and for other claims.
     pub(super) role_owner: &'a str,
 }
 
 impl ClaimRelease<'_> {
+    const fn is_limited(&self) -> bool {
+        self.condition.is_some() || !self.role_owner.is_empty()
+    }
+
     fn is_in_access_token(&self) -> bool {
         self.destinations.contains(&ACCESS_TOKEN)
     }
@@ -35,10 +40,22 @@ fn define(expression: &str, value_type: &str, destinations: impl IntoIterator<It
     SetClaimRequest { expression: expression.to_owned(), value_type: value_type.to_owned(), destinations }
 }
 
-/// Formats the condition that a token has one of these scopes. Returns `None` if it always holds.
-fn format_condition(scopes: &BTreeSet<Option<&str>>) -> Option<String> {
-    let tests = scopes.iter().map(|scope| scope.map(|name| format!("{} in scopes", quote(name))));
-    Some(tests.collect::<Option<Vec<_>>>()?.join(" or "))
+/// Formats the condition that the user has one of the realm roles that a scope is limited to. It does not name them in
+/// `in` tests, which could not be saved before the roles are imported.
+pub(super) fn format_role_condition(scope: &AssignedScope<'_>) -> Option<String> {
+    let roles = format_literal(&scope.required_roles.iter().copied().collect());
+    scope.is_limited_to_roles.then(|| format!("realm_roles | select('in', {roles}) | list"))
+}
+
+/// Formats the condition under which the mappers of a scope apply. Returns `None` if they always do.
+pub(super) fn format_scope_condition(scope: &AssignedScope<'_>) -> Option<String> {
+    let is_listed = scope.to_condition().map(|name| format!("{} in scopes", quote(name)));
+    [is_listed, format_role_condition(scope)].into_iter().flatten().reduce(|left, right| format!("{left} and {right}"))
+}
+
+/// Formats the condition that one of these holds. Returns `None` if it always holds.
+fn format_condition(conditions: &BTreeSet<Option<&str>>) -> Option<String> {
+    Some(conditions.iter().copied().collect::<Option<Vec<_>>>()?.join(" or "))
 }
 
 impl<'a> StandardClaims<'a> {
@@ -47,9 +64,10 @@ impl<'a> StandardClaims<'a> {
     }
 
     /// Adds the claims of the built-in scope `roles`, for an export that does not define it.
-    pub(super) fn add_built_in_roles(&mut self, scope: Option<&'a str>) {
+    pub(super) fn add_built_in_roles(&mut self, scope: &AssignedScope<'_>) {
         for claim in ROLE_CLAIMS {
-            self.add(claim, ClaimRelease { destinations: vec![ACCESS_TOKEN], scope, role_owner: "" });
+            let condition = format_scope_condition(scope);
+            self.add(claim, ClaimRelease { destinations: vec![ACCESS_TOKEN], condition, role_owner: "" });
         }
     }
 
@@ -85,12 +103,17 @@ impl<'a> StandardClaims<'a> {
         let mut scopes_by_member: BTreeMap<&str, BTreeSet<Option<&str>>> = BTreeMap::new();
         for release in self.list_releases(claim).iter().filter(|release| release.is_in_access_token()) {
             let member = if release.role_owner.is_empty() { ANY_MEMBER } else { release.role_owner };
-            scopes_by_member.entry(member).or_default().insert(release.scope);
-        }
-        if scopes_by_member.is_empty() {
-            return self.withhold_unmapped(claim, "object");
+            scopes_by_member.entry(member).or_default().insert(release.condition.as_deref());
         }
         let allowed = context.allowed_realm_roles.as_ref().filter(|_| claim == REALM_ACCESS);
+        if scopes_by_member.is_empty() {
+            // One claim cannot both withhold the roles from the access token and narrow them elsewhere.
+            return if allowed.is_some() || self.list_releases(claim).iter().any(ClaimRelease::is_limited) {
+                Some(define("none", "object", TOKEN_DESTINATIONS))
+            } else {
+                self.withhold_unmapped(claim, "object")
+            };
+        }
         if allowed.is_none() && scopes_by_member.get(ANY_MEMBER).is_some_and(|scopes| scopes.contains(&None)) {
             return None;
         }
@@ -105,15 +128,18 @@ impl<'a> StandardClaims<'a> {
         Some(define(&format!("{{{}}}", members.collect::<Vec<_>>().join(", ")), "object", TOKEN_DESTINATIONS))
     }
 
-    /// Lists the role claims whose mappers give the ID token or userinfo other roles than the access token, in a way
+    /// Lists the role claims whose mappers give another destination other roles than the access token, in a way
     /// that one custom claim cannot express.
     pub(super) fn list_inexact(&self, context: &MapperContext<'_>) -> impl Iterator<Item = &'static str> {
         let has_limited_roles = context.allowed_realm_roles.is_some();
         ROLE_CLAIMS.into_iter().filter(move |claim| {
             let releases = self.list_releases(claim);
-            let is_limited = |release: &ClaimRelease<'_>| release.scope.is_some() || !release.role_owner.is_empty();
-            releases.iter().any(|release| !release.is_in_access_token() && !release.destinations.is_empty())
-                && (has_limited_roles || releases.iter().any(is_limited))
+            let is_limited = has_limited_roles || releases.iter().any(ClaimRelease::is_limited);
+            // Only access tokens have the roles of other clients, and introspection follows the access token.
+            releases.iter().filter(|release| !release.is_in_access_token()).any(|release| {
+                release.destinations.contains(&INTROSPECTION)
+                    || (!release.destinations.is_empty() && (is_limited || *claim == RESOURCE_ACCESS))
+            })
         })
     }
 

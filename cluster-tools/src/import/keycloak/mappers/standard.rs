@@ -7,7 +7,7 @@ use crate::import::keycloak::{get_field, get_str};
 
 pub(super) const REALM_ACCESS: &str = "realm_access";
 pub(super) const RESOURCE_ACCESS: &str = "resource_access";
-pub(super) const ROLE_CLAIMS: [&str; 2] = [REALM_ACCESS, RESOURCE_ACCESS];
+pub(in crate::import::keycloak) const ROLE_CLAIMS: [&str; 2] = [REALM_ACCESS, RESOURCE_ACCESS];
 /// The claims that come from a user's own fields: the claim, Keycloak's name for the field, and the releasing scope.
 pub(super) const PROFILE_CLAIMS: [(&str, &str, &str); 5] = [
     ("preferred_username", "username", "profile"),

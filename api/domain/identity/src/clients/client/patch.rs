@@ -54,8 +54,7 @@ impl InvalidClientError {
         "this method is not available until the realm has a certificate_host, where clients present certificates";
     pub(super) const UNKNOWN_WORKLOAD_ISSUER: &str =
         "must be the name of a workload issuer: see woadctl workload-issuer list";
-    pub(super) const NEEDED_BY_CLAIMS: &str =
-        "the client's custom claims realm_access, resource_access or roles need it: delete them first";
+    pub(super) const NEEDED_BY_CLAIMS: &str = "the client's custom claims realm_access, resource_access or roles need it: delete them first, in a change of its own";
 
     /// Whether the value is well-formed, but only an administrator can set it.
     #[must_use]
