@@ -172,6 +172,10 @@ bench-applications: bench-build ## measure custom claims and forward authenticat
 	@$(SH) '$(if $(RELEASE),programs=$$(scripts/released.sh --bench "$(RELEASE)");) \
 		exec "$$CARGO_TARGET_DIR/release/woad-benches" applications $(if $(RELEASE),"$$programs")'
 
+.PHONY: bench-hooks
+bench-hooks: bench-build ## compare the latency of tokens with and without another client whose hook hangs
+	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" hooks'
+
 # bench-institutes is the former name.
 .PHONY: bench-saml-idps bench-institutes
 bench-institutes: bench-saml-idps

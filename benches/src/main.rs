@@ -17,6 +17,7 @@ mod etcd;
 mod failover;
 mod flush_latency;
 mod follower_tokens;
+mod hanging_hook;
 mod harness;
 mod import;
 mod introspection;
@@ -81,6 +82,7 @@ const USAGE: &str = "usage: woad-benches COMMAND\n\n  quick [--only SUITES]\n   
     [N]\n      `woadctl import file` with N users (default: 100,000), compared with SCIM\n  decisions [N]\n      \
     policy decisions compared with introspection, and a dry run over N users (default: 100,000)\n  \
     applications [DIR]\n      custom claims and forward authentication, and tokens compared with the woad in DIR\n  \
+    hooks\n      the latency of tokens while another client's hook hangs\n  \
     saml-idps\n      searches among 10,000 SAML identity providers, compared with 100\n  directory [N]\n      a \
     sync of N users (default: 50,000) from slapd, compared with SCIM\n  backup [N]\n      backup and restore of N \
     users (default: a million), compared with tar, zstd and age\n  signer ES256|RS256 PORT\n      a bare token \
@@ -107,6 +109,7 @@ fn main() -> ExitCode {
         ["import", count] => count.parse().context("invalid number of users").and_then(import::run),
         ["decisions"] => policy_decisions::run(100_000),
         ["decisions", count] => count.parse().context("invalid number of users").and_then(policy_decisions::run),
+        ["hooks"] => hanging_hook::run(),
         ["applications"] => applications::run(None),
         ["applications", dir] => applications::run(Some(Path::new(dir))),
         // `institutes` is the former name.

@@ -75,7 +75,7 @@ pub(crate) enum CliError {
     /// A check, such as `woadctl cluster doctor`, found this many issues.
     #[error("issues to resolve: {0}")]
     Findings(usize),
-    /// A verification of the replicas, an audit chain, a restore drill or two servers' responses did not succeed.
+    /// A verification of the replicas, an audit chain, a restore drill, a hook or two servers' responses did not succeed.
     #[error("{0}")]
     VerificationFailed(String),
     /// This many records of an import were not created.

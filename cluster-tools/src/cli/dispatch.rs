@@ -5,9 +5,10 @@ use crate::admin::AdminClient;
 use crate::admin::login::operator_only_error;
 use crate::commands::{
     OperatorContext, access_report, access_review, app_policy, app_role, audit, aup, backup, claim, client, cluster,
-    compare, config, email, email_template, exchange_policy, explain, export, federation, group, group_manager, import,
-    invitation, join_token, key, lifecycle, log, login, member, organisation, realm, registration, report, role, scope,
-    scope_policy, settings, setup, source, subscription, support, top, upgrade, user, voms, webhook, workload_issuer,
+    compare, config, email, email_template, exchange_policy, explain, export, federation, group, group_manager, hook,
+    import, invitation, join_token, key, lifecycle, log, login, member, organisation, realm, registration, report,
+    role, scope, scope_policy, settings, setup, sign_in_rule, source, subscription, support, top, upgrade, user, voms,
+    webhook, workload_issuer,
 };
 use crate::demo;
 use crate::error::CliError;
@@ -64,6 +65,8 @@ pub(crate) async fn run(cli: Cli) -> Result<(), CliError> {
         CliCommand::Scope(command) => scope::run(&operator, command).await,
         CliCommand::Claim(command) => claim::run(&operator, command).await,
         CliCommand::WorkloadIssuer(command) => workload_issuer::run(&operator, command).await,
+        CliCommand::SignInRule(command) => sign_in_rule::run(&operator, command).await,
+        CliCommand::Hook(command) => hook::run(&operator, command).await,
         CliCommand::Exchange(command) => exchange_policy::run(&operator, command).await,
         CliCommand::Voms(command) => voms::run(&operator, command).await,
         CliCommand::Explain(command) => explain::run(&operator, command).await,

@@ -16,7 +16,7 @@ const GROUPS: [(&str, &[&str]); 10] = [
         &["user", "group", "member", "manager", "admin", "source", "registration", "invitation", "lifecycle"],
     ),
     ("Clients and tokens", &["client", "scope", "claim", "workload-issuer", "exchange", "key"]),
-    ("Authorization", &["role", "policy", "app-role", "app-policy", "access", "review"]),
+    ("Authorization", &["role", "policy", "app-role", "app-policy", "sign-in-rule", "hook", "access", "review"]),
     ("Events and email", &["subscription", "webhook", "email", "email-template"]),
     ("Import and export", &["import", "export", "compare"]),
     ("Diagnostics", &["audit", "report", "explain", "top", "log", "support-bundle"]),

@@ -14,9 +14,10 @@ use clap::{Parser, Subcommand};
 
 use crate::commands::{
     access_report, access_review, app_policy, app_role, audit, aup, backup, claim, client, cluster, config, email,
-    email_template, exchange_policy, explain, export, federation, group, group_manager, import, invitation, join_token,
-    key, lifecycle, log, login, member, organisation, realm, registration, report, role, scope, scope_policy, settings,
-    setup, source, subscription, support, top, upgrade, user, voms, webhook, workload_issuer,
+    email_template, exchange_policy, explain, export, federation, group, group_manager, hook, import, invitation,
+    join_token, key, lifecycle, log, login, member, organisation, realm, registration, report, role, scope,
+    scope_policy, settings, setup, sign_in_rule, source, subscription, support, top, upgrade, user, voms, webhook,
+    workload_issuer,
 };
 use crate::connection::ConnectionArgs;
 use crate::demo;
@@ -161,6 +162,12 @@ pub(crate) enum CliCommand {
     /// Manage the platforms whose tokens can authenticate clients, such as Kubernetes.
     #[command(subcommand)]
     WorkloadIssuer(workload_issuer::WorkloadIssuerCommand),
+    /// Manage sign-in rules: conditions that allow or deny a sign-in, or require a second factor.
+    #[command(subcommand)]
+    SignInRule(sign_in_rule::SignInRuleCommand),
+    /// Manage hooks: your own HTTP services, asked at registration, at sign-in and before a token is issued.
+    #[command(subcommand)]
+    Hook(hook::HookCommand),
     /// Manage token exchange policies, which control which clients may exchange which tokens.
     #[command(subcommand)]
     Exchange(exchange_policy::ExchangeCommand),

@@ -16,7 +16,7 @@ const VERB_ALIASES: [(&str, &[&str]); 4] =
     [("list", &["ls"]), ("show", &["get", "describe"]), ("delete", &["rm"]), ("remove", &["rm"])];
 /// Aliases that the help does not show. A noun has either `delete` or `remove`, and accepts both.
 const HIDDEN_VERB_ALIASES: [(&str, &str); 3] = [("delete", "remove"), ("remove", "delete"), ("update", "edit")];
-const NOUN_ALIASES: [(&str, &str); 26] = [
+const NOUN_ALIASES: [(&str, &str); 28] = [
     ("backup", "backups"),
     ("settings", "setting"),
     ("realm", "realms"),
@@ -41,6 +41,8 @@ const NOUN_ALIASES: [(&str, &str); 26] = [
     ("scope", "scopes"),
     ("exchange", "exchanges"),
     ("webhook", "webhooks"),
+    ("sign-in-rule", "sign-in-rules"),
+    ("hook", "hooks"),
     ("token", "tokens"),
     ("completion", "completions"),
 ];
@@ -55,10 +57,12 @@ const REALM_OPTION_HELP: &str =
 const REALM_ALTERNATIVE_HELP: &str = "Realm ID, as an alternative to the first argument";
 
 /// Nouns whose read commands support `--stale`, which reads from one node's local state.
-const STALE_NOUNS: [&str; 28] = [
+const STALE_NOUNS: [&str; 30] = [
     "federation",
     "claim",
     "workload-issuer",
+    "sign-in-rule",
+    "hook",
     "realm",
     "client",
     "user",
@@ -255,7 +259,8 @@ mod tests {
     /// Splits a line into arguments as a shell would.
     fn split_shell_words(line: &str) -> Vec<std::ffi::OsString> {
         let line = line.split(" > ").next().unwrap();
-        let quoted = line.split('\'').enumerate();
+        let quote = line.chars().find(|c| matches!(c, '\'' | '"')).unwrap_or('\'');
+        let quoted = line.split(quote).enumerate();
         let parts = quoted.flat_map(|(position, part)| match position % 2 {
             0 => part.split_whitespace().collect(),
             _ => vec![part],

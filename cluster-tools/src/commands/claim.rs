@@ -86,14 +86,14 @@ pub(crate) struct DeleteClaimArgs {
 
 const FIELDS: [&str; 6] = ["name", "client", "scope", "type", "destinations", "expression"];
 
-/// Returns a claim with its expression on one line, for a table.
-fn join_expression_lines(claim: &Value) -> Value {
-    let mut claim = claim.clone();
-    if let Some(Value::String(expression)) = claim.get_mut("expression") {
+/// Returns an object with the expression in `field` on one line, for a table.
+pub(super) fn join_lines(object: &Value, field: &str) -> Value {
+    let mut object = object.clone();
+    if let Some(Value::String(expression)) = object.get_mut(field) {
         let parts = expression.split(['\n', '\r', '\t']).map(str::trim).filter(|part| !part.is_empty());
         *expression = parts.collect::<Vec<_>>().join(" ");
     }
-    claim
+    object
 }
 
 pub(crate) async fn run(operator: &OperatorContext, command: ClaimCommand) -> Result<(), CliError> {
@@ -110,9 +110,9 @@ async fn set(operator: &OperatorContext, args: SetClaimArgs) -> Result<(), CliEr
     let endpoint = if target.client.is_some() { &SET_FOR_CLIENT } else { &SET_FOR_SCOPE };
     let body = SetClaimRequest { expression, value_type, destinations };
     let response = operator.call(ApiCall::with_body(endpoint, &[&target.realm, &owner, &target.claim], &body)).await?;
-    operator
-        .output
-        .print(&response, |claim| render_key_values(&join_expression_lines(claim), &FIELDS.map(|name| (name, name))))?;
+    operator.output.print(&response, |claim| {
+        render_key_values(&join_lines(claim, "expression"), &FIELDS.map(|name| (name, name)))
+    })?;
     if response.get("warning").is_some() {
         print_note(&format!("Warning: {}", format_cell(&response, "warning")));
     }
@@ -131,7 +131,7 @@ async fn list(
     let is_listed = |claim: &&Value| filter.as_ref().is_none_or(|(kind, owner)| format_cell(claim, kind) == *owner);
     let claims: Vec<&Value> = array_field(&response, "claims").iter().filter(is_listed).collect();
     operator.output.print(&json!({ "claims": claims }), |response| {
-        let joined = array_field(response, "claims").iter().map(join_expression_lines);
+        let joined = array_field(response, "claims").iter().map(|claim| join_lines(claim, "expression"));
         let rows: Vec<_> = joined.map(|claim| FIELDS.map(|name| format_cell(&claim, name)).to_vec()).collect();
         render_columns(&["NAME", "CLIENT", "SCOPE", "TYPE", "DESTINATIONS", "EXPRESSION"], &rows)
     })

@@ -9,7 +9,7 @@ use super::client::resolve_client_id;
 use super::grant_type::parse_grant_type;
 use super::scope_list::parse_scopes;
 use super::user::UserArgs;
-use super::{OperatorContext, voms};
+use super::{OperatorContext, sign_in_rule, voms};
 use crate::admin::{ApiCall, format_reference};
 use crate::error::CliError;
 use crate::table::{array_field, extract_rows, render_columns, render_key_values, sanitise_text};
@@ -111,11 +111,13 @@ fn render_token(response: &Value) -> String {
     let response = &response;
     let scopes = extract_rows(response, "scopes", &["scope", "outcome", "level", "policy", "rule", "why"]);
     let scopes = render_columns(&["SCOPE", "OUTCOME", "LEVEL", "POLICY", "RULE", "REASON"], &scopes);
-    let optional =
-        [("roles", "roles"), ("warning", "warning")].into_iter().filter(|(_, name)| response.get(name).is_some());
+    let optional = [("roles", "roles"), ("hooks (not asked)", "hooks"), ("warning", "warning")]
+        .into_iter()
+        .filter(|(_, name)| response.get(name).is_some());
     let claims = CLAIM_SECTIONS.map(|(heading, name)| render_claims(heading, response.get(name))).concat();
+    let rules = sign_in_rule::render_decisions(response, "sign_in_rules");
     format!(
-        "{}\n{scopes}{claims}",
+        "{}{rules}\n{scopes}{claims}",
         render_key_values(response, &TOKEN_FIELDS.into_iter().chain(optional).collect::<Vec<_>>())
     )
 }

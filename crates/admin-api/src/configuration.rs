@@ -44,6 +44,9 @@ pub enum ConfigSection {
     Roles,
     ClientClaims,
     ScopeClaims,
+    SignInRules,
+    ClientSignInRules,
+    Hooks,
     ApplicationPolicies,
     ScopePolicies,
     ExchangePolicies,
@@ -65,7 +68,7 @@ pub enum SectionFormat {
 
 impl ConfigSection {
     /// All sections, each with its name in files and its format.
-    pub const ALL: [(Self, &'static str, SectionFormat); 14] = [
+    pub const ALL: [(Self, &'static str, SectionFormat); 17] = [
         (Self::Realm, "realm", SectionFormat::Single),
         (Self::Groups, "groups", SectionFormat::Named),
         (Self::Scopes, "scopes", SectionFormat::Named),
@@ -76,6 +79,9 @@ impl ConfigSection {
         (Self::Roles, "roles", SectionFormat::Named),
         (Self::ClientClaims, "client_claims", SectionFormat::Named),
         (Self::ScopeClaims, "scope_claims", SectionFormat::Named),
+        (Self::SignInRules, "sign_in_rules", SectionFormat::Single),
+        (Self::ClientSignInRules, "client_sign_in_rules", SectionFormat::Named),
+        (Self::Hooks, "hooks", SectionFormat::Named),
         (Self::ApplicationPolicies, "application_policies", SectionFormat::Named),
         (Self::ScopePolicies, "scope_policies", SectionFormat::List),
         (Self::ExchangePolicies, "exchange_policies", SectionFormat::List),
@@ -92,6 +98,12 @@ impl ConfigSection {
     #[must_use]
     pub fn format(self) -> SectionFormat {
         Self::ALL.iter().find(|(candidate, ..)| *candidate == self).map_or(SectionFormat::Named, |(.., form)| *form)
+    }
+
+    /// Whether the section's items can have secrets.
+    #[must_use]
+    pub const fn has_secrets(self) -> bool {
+        matches!(self, Self::Clients | Self::IdentitySources | Self::Hooks)
     }
 
     /// Returns the section with the given name.

@@ -182,6 +182,8 @@ fields! {
         entitlements: Vec<JsonObject<Role>>,
         /// The user's identity assurance levels, such as `https://refeds.org/assurance/IAP/medium`.
         assurance: Vec<String>,
+        /// The domain name of the user's home organisation, for the claim `schac_home_organization`.
+        home_organization: String,
         /// The URL of the user's website.
         website: String,
         /// The user's gender. OpenID Connect defines `female` and `male`.

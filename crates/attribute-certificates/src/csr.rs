@@ -10,7 +10,7 @@ const DNS_NAME: u8 = 0x82;
 
 impl SigningKey {
     /// Creates a PEM certificate signing request with the given subject (most CAs prepend their own RDNs) and the host
-    /// name that sites know.
+    /// name that sites know, which is empty for a user's certificate.
     ///
     /// # Errors
     /// When signing fails.
@@ -22,7 +22,7 @@ impl SigningKey {
             &element(INTEGER, &[&[0]]),
             &subject.to_der(),
             &sequence(&[RSA_KEY, &bit_string(self.public_key())]),
-            &element(CONTEXT_0, &[&extensions]),
+            &element(CONTEXT_0, &[if host.is_empty() { &[] } else { &extensions }]),
         ]);
         let signature = self.sign(&info)?;
         Ok(to_pem("CERTIFICATE REQUEST", &sequence(&[&info, RSA_SHA256, &bit_string(&signature)])).to_string())

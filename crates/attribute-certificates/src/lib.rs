@@ -5,6 +5,7 @@
 //! configuration files and software use; [`format_lsc`] and [`format_vomses_line`] generate those files.
 
 mod content;
+mod credential;
 mod csr;
 mod der;
 mod name;
@@ -16,6 +17,7 @@ mod site_files;
 mod verify;
 
 pub use content::{AttributeCertificateContent, GenericAttribute, SerialNumber};
+pub use credential::{InvalidCredentialError, ProxyCredential};
 pub use der::DerError;
 pub use name::{InvalidNameError, X500Name};
 pub use parse::{AttributeCertificate, CertificateExtension, parse_proxy_extension};

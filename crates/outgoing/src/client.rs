@@ -16,6 +16,7 @@ use tokio::sync::{OnceCell, mpsc};
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
+use tokio_rustls::client::TlsStream;
 use url::{Host, Url};
 use woad_admission::IpNetwork;
 
@@ -263,13 +264,36 @@ impl OutgoingClient {
         if standard_port == HTTP_PORT {
             return send_request(stream, prepared).await;
         }
-        let name = match &host {
+        let stream = self.start_tls(&host, stream, prepared.tls_overrides).await?;
+        if is_still_wanted.await { send_request(stream, prepared).await } else { Err(FetchError::Cancelled) }
+    }
+
+    async fn start_tls(
+        &self,
+        host: &Host<&str>,
+        stream: TcpStream,
+        trust: TlsOverrides<'_>,
+    ) -> Result<TlsStream<TcpStream>, FetchError> {
+        let name = match host {
             Host::Domain(name) => ServerName::try_from((*name).to_owned()).map_err(|_| FetchError::InvalidUrl)?,
             Host::Ipv4(address) => ServerName::from(IpAddr::from(*address)),
             Host::Ipv6(address) => ServerName::from(IpAddr::from(*address)),
         };
-        let stream = TlsConnector::from(self.tls_config(prepared.tls_overrides).await?).connect(name, stream).await?;
-        if is_still_wanted.await { send_request(stream, prepared).await } else { Err(FetchError::Cancelled) }
+        Ok(TlsConnector::from(self.tls_config(trust).await?).connect(name, stream).await?)
+    }
+
+    /// Connects to an HTTPS server without taking a connection slot. The caller must limit its connections.
+    pub(crate) async fn connect_tls(
+        &self,
+        requester: Requester<'_>,
+        url: &Url,
+    ) -> Result<TlsStream<TcpStream>, FetchError> {
+        let is_plain_https = url.scheme() == "https" && url.username().is_empty() && url.password().is_none();
+        let host = url.host().filter(|_| is_plain_https).ok_or(FetchError::InvalidUrl)?;
+        let addresses = self.resolve_allowed(requester, &host, url.port().unwrap_or(HTTPS_PORT), &[HTTPS_PORT]).await?;
+        let stream = connect(&addresses).await?;
+        stream.set_nodelay(true)?;
+        self.start_tls(&host, stream, TlsOverrides::default()).await
     }
 
     /// Resolves a host and returns those of its addresses that may be contacted. The name is not resolved again

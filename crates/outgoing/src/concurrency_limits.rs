@@ -50,6 +50,8 @@ pub enum RequestPurpose {
     MetadataQueries,
     /// Sending a realm's events and users to the subscriptions that administrators have set up.
     Subscriptions,
+    /// Asking a realm's hooks. Each hook has its own [`crate::ConnectionPool`].
+    Hooks,
 }
 
 impl RequestPurpose {
@@ -61,7 +63,7 @@ impl RequestPurpose {
             Self::Metadata => (8, 2, 8, 8),
             Self::MetadataQueries => (8, 4, 8, 8),
             // Administrators configure these servers, and every sign-in may depend on one of them.
-            Self::IdentitySources => (32, 16, 32, 64),
+            Self::IdentitySources | Self::Hooks => (32, 16, 32, 64),
             // The jobs limit each destination. Many destinations share an IP address, and must not wait for each other.
             Self::Webhooks => (deliveries, deliveries, deliveries, 128),
             Self::Subscriptions => (deliveries, deliveries, deliveries / 2, 64),
@@ -77,6 +79,8 @@ impl RequestPurpose {
             Self::ClientKeys | Self::NewClients | Self::IdentitySources | Self::MetadataQueries => {
                 Duration::from_secs(5)
             }
+            // A sign-in or a token request is waiting.
+            Self::Hooks => Duration::from_secs(2),
             // The time that the Standard Webhooks specification gives receivers.
             Self::Webhooks | Self::Subscriptions => Duration::from_secs(15),
             // Enough for a hundred megabytes over a slow link.

@@ -66,6 +66,9 @@ pub enum FetchError {
     /// The caller cancelled the request before any of it was sent.
     #[error("the request was cancelled before it was sent")]
     Cancelled,
+    /// Too many requests are already waiting for this server.
+    #[error("too many requests are waiting for this server")]
+    Busy,
     /// The request timed out after this many seconds.
     #[error("the request timed out after {0} s")]
     TimedOut(u64),

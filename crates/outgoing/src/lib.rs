@@ -12,6 +12,7 @@
 mod address;
 mod client;
 mod concurrency_limits;
+mod connection_pool;
 mod email;
 mod error;
 mod metadata_file;
@@ -29,6 +30,7 @@ mod test_server;
 pub use address::{SpecialAddressKind, classify_address};
 pub use client::{OutgoingClient, OutgoingRequest};
 pub use concurrency_limits::{ConcurrencyLimits, MIN_DELIVERY_CONNECTIONS, RequestPurpose, Requester};
+pub use connection_pool::ConnectionPool;
 pub use email::{
     EmailDeliveryError, InvalidSenderError, OutgoingEmail, PendingDelivery, SmtpClient, SmtpOAuthSettings, SmtpSecret,
     SmtpSettings, SmtpTlsMode, SmtpTokenSource,

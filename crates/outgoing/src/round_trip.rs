@@ -1,4 +1,4 @@
-//! Sends one request and reads its response, on a dedicated connection.
+//! Sends one request and reads its response.
 
 use std::io;
 use std::net::SocketAddr;
@@ -10,6 +10,7 @@ use bytes::Bytes;
 use http::header::{CONTENT_TYPE, HOST, USER_AGENT};
 use http::{HeaderMap, HeaderValue, Method, Request, StatusCode};
 use http_body_util::{BodyExt as _, Full, LengthLimitError, Limited};
+use hyper::client::conn::http1::SendRequest;
 use hyper_util::rt::TokioIo;
 use rustls::{ClientConfig, RootCertStore};
 use rustls_pki_types::CertificateDer;
@@ -72,47 +73,51 @@ pub(crate) async fn connect(addresses: &[SocketAddr]) -> Result<TcpStream, io::E
     Err(failed)
 }
 
-/// Sends a request and reads as much of the response as the caller wants.
+/// Sends a request on a connection that the caller drives, and reads as much of the response as the caller wants.
+pub(crate) async fn send_on(
+    sender: &mut SendRequest<Full<Bytes>>,
+    prepared: &PreparedRequest<'_>,
+) -> Result<OutgoingResponse, FetchError> {
+    let PreparedRequest { method, url, headers, body, body_mode, is_success, .. } = prepared;
+    let path = url.query().map_or_else(|| url.path().to_owned(), |query| format!("{}?{query}", url.path()));
+    let mut request = Request::new(Full::new(body.clone()));
+    *request.method_mut() = method.clone();
+    *request.uri_mut() = path.parse().map_err(|_| FetchError::InvalidUrl)?;
+    *request.headers_mut() = headers.clone();
+    let host = HeaderValue::from_str(url.authority()).map_err(|_| FetchError::InvalidUrl)?;
+    request.headers_mut().insert(HOST, host);
+    request.headers_mut().insert(USER_AGENT, HeaderValue::from_static("woad"));
+    let response = sender.send_request(request).await?;
+    if !is_success(response.status()) {
+        return Err(FetchError::Status(response.status()));
+    }
+    let (parts, mut body) = response.into_parts();
+    if let BodyMode::Stream(chunks) = body_mode {
+        while let Some(frame) = body.frame().await {
+            if chunks.send(frame?.into_data().unwrap_or_default()).await.is_err() {
+                break;
+            }
+        }
+    }
+    let BodyMode::Collect(max_bytes) = *body_mode else {
+        return Ok(OutgoingResponse { status: parts.status, headers: parts.headers, body: Bytes::new() });
+    };
+    let body = Limited::new(body, max_bytes).collect().await.map_err(|error| {
+        if error.is::<LengthLimitError>() {
+            return FetchError::TooLarge(max_bytes / 1024, parts.headers.get(CONTENT_TYPE).cloned());
+        }
+        error.downcast::<hyper::Error>().map_or_else(|other| io::Error::other(other).into(), |error| (*error).into())
+    })?;
+    Ok(OutgoingResponse { status: parts.status, headers: parts.headers, body: body.to_bytes() })
+}
+
+/// Sends a request on a connection that is closed afterwards.
 pub(crate) async fn send_request(
     stream: impl AsyncRead + AsyncWrite + Unpin,
     prepared: PreparedRequest<'_>,
 ) -> Result<OutgoingResponse, FetchError> {
-    let PreparedRequest { method, url, headers, body, body_mode, is_success, .. } = prepared;
     let (mut sender, connection) = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await?;
-    let path = url.query().map_or_else(|| url.path().to_owned(), |query| format!("{}?{query}", url.path()));
-    let mut request = Request::new(Full::new(body));
-    *request.method_mut() = method;
-    *request.uri_mut() = path.parse().map_err(|_| FetchError::InvalidUrl)?;
-    *request.headers_mut() = headers;
-    let host = HeaderValue::from_str(url.authority()).map_err(|_| FetchError::InvalidUrl)?;
-    request.headers_mut().insert(HOST, host);
-    request.headers_mut().insert(USER_AGENT, HeaderValue::from_static("woad"));
-    let response = async {
-        let response = sender.send_request(request).await?;
-        if !is_success(response.status()) {
-            return Err(FetchError::Status(response.status()));
-        }
-        let (parts, mut body) = response.into_parts();
-        if let BodyMode::Stream(chunks) = &body_mode {
-            while let Some(frame) = body.frame().await {
-                if chunks.send(frame?.into_data().unwrap_or_default()).await.is_err() {
-                    break;
-                }
-            }
-        }
-        let BodyMode::Collect(max_bytes) = body_mode else {
-            return Ok(OutgoingResponse { status: parts.status, headers: parts.headers, body: Bytes::new() });
-        };
-        let body = Limited::new(body, max_bytes).collect().await.map_err(|error| {
-            if error.is::<LengthLimitError>() {
-                return FetchError::TooLarge(max_bytes / 1024, parts.headers.get(CONTENT_TYPE).cloned());
-            }
-            error
-                .downcast::<hyper::Error>()
-                .map_or_else(|other| io::Error::other(other).into(), |error| (*error).into())
-        })?;
-        Ok(OutgoingResponse { status: parts.status, headers: parts.headers, body: body.to_bytes() })
-    };
+    let response = send_on(&mut sender, &prepared);
     tokio::pin!(response, connection);
     // Drive the connection for as long as the response is being read.
     tokio::select! {

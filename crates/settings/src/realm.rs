@@ -274,6 +274,23 @@ macro_rules! realm_settings {
             #[stored(uint32, tag = "73", since = 4, limits = within(0, 30), permission = Administer)]
             trusted_device_days: u32 = 0,
 
+            /// Number of minutes, at most 60, for which an administrator can view a user's own pages, read-only; 0 means
+            /// never.
+            #[shown(label = "view as user minutes", option = "view-as-user-minutes", value = Number)]
+            #[stored(uint32, tag = "105", since = 4, limits = within(0, 60), permission = Administer)]
+            view_as_user_minutes: u32 = 0,
+
+            /// Longest lifetime in seconds of the proxy certificates that /iam/proxycert issues, at most 604800; 0 turns
+            /// off the storing and issuing of proxies.
+            #[shown(label = "proxy certificate seconds", option = "proxy-certificate-seconds", value = Number)]
+            #[stored(uint32, tag = "106", since = 4, limits = within(0, 604_800), permission = Operate)]
+            proxy_certificate_seconds: u32 = 0,
+
+            /// Whether users get an email when a certificate is linked to their account or unlinked: true or false.
+            #[shown(label = "certificate emails", option = "certificate-emails", value = Switch)]
+            #[stored(bool, tag = "107", since = 4, limits = any, permission = Administer)]
+            certificate_emails: bool = false,
+
             /// Whether only administrators may sign in with a password stored in Woad. Passwords checked by a directory
             /// keep working.
             #[shown(label = "passwords for administrators only", option = "passwords-for-administrators-only", value = Switch)]

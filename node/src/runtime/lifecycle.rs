@@ -48,6 +48,8 @@ pub struct ServiceDependencies {
     pub throttle: Arc<Throttle>,
     /// The validation of client certificates.
     pub certificates: Option<Arc<ClientCertificates>>,
+    /// The validation of stored proxy certificates.
+    pub proxy_validator: woad_http::ClientCertValidator,
     /// The client for outgoing requests, such as those for clients' published keys.
     pub outgoing_client: Arc<OutgoingClient>,
     /// Whether `mail.host` is set.
@@ -68,6 +70,7 @@ impl LifecycleState {
             .with_password_pool(dependencies.password_pool.clone())
             .with_throttle(Arc::clone(&dependencies.throttle))
             .with_certificates(dependencies.certificates.clone())
+            .with_proxy_validator(dependencies.proxy_validator.clone())
             .with_outgoing(Arc::clone(&dependencies.outgoing_client))
             .with_mail_server(dependencies.has_mail_server)
             .with_session_check(woad_connectors::confirm_session)

@@ -203,9 +203,9 @@ pub(super) fn open_https(
         Vec::from_iter(certificate.clone().map(|reloader| tokio::spawn(reloader.watch()).abort_handle()));
     // VOMS is served only if there is a certificate to serve it with.
     let serves_voms = certificate.is_some() || config.voms.certificate.is_some();
-    if serves_voms || config.certificates.is_login_enabled() {
-        watchers.push(tokio::spawn(Arc::clone(&shared.ca_directory).watch()).abort_handle());
-    }
+    // The CAs are loaded in any case, because a realm can turn on proxy certificates at any time.
+    let requires_cas = serves_voms || config.certificates.is_login_enabled();
+    watchers.push(tokio::spawn(Arc::clone(&shared.ca_directory).watch(requires_cas)).abort_handle());
     Ok(HttpsListeners { listeners: ListenerTasks { tasks, socket: None }, stop, watchers, limiter, certificate })
 }
 

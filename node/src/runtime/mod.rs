@@ -125,6 +125,7 @@ pub async fn run(config: Config, opener: Arc<dyn StoreOpener>, controls: NodeCon
         password_pool: password_pool(&config, &http),
         throttle: Arc::new(Throttle::new(throttle)),
         certificates: client_certificates(&config, &ca_directory, &metrics).map(Arc::new),
+        proxy_validator: build_validator(&ca_directory, &metrics),
         has_mail_server: config.mail.host.is_some(),
         outgoing_client,
         binary: controls.binary.clone(),
@@ -162,13 +163,17 @@ fn client_certificates(
     ca_directory: &Arc<CaDirectory>,
     metrics: &NodeMetrics,
 ) -> Option<ClientCertificates> {
+    let validator = build_validator(ca_directory, metrics);
+    config.certificates.is_login_enabled().then(|| ClientCertificates::new(validator, config.certificates.port()))
+}
+
+fn build_validator(ca_directory: &Arc<CaDirectory>, metrics: &NodeMetrics) -> ClientCertValidator {
     let ca_directory = Arc::clone(ca_directory);
     let voms_metrics = metrics.voms.clone();
-    let validator = ClientCertValidator::new(
+    ClientCertValidator::new(
         Arc::new(move || ca_directory.current()),
         Arc::new(move |reason| voms_metrics.record_certificate_rejected(reason)),
-    );
-    config.certificates.is_login_enabled().then(|| ClientCertificates::new(validator, config.certificates.port()))
+    )
 }
 
 fn password_pool(config: &Config, metrics: &woad_http::Metrics) -> PasswordPool {

@@ -34,14 +34,15 @@ impl CaDirectory {
         self.trust_store.load_full()
     }
 
-    /// Keeps the CAs up to date. Runs indefinitely.
-    pub async fn watch(self: Arc<Self>) {
+    /// Keeps the CAs up to date. Runs indefinitely. A missing directory is logged only if it `is_required`.
+    pub async fn watch(self: Arc<Self>, is_required: bool) {
         let mut warned = false;
         loop {
             let this = Arc::clone(&self);
             // The files may be on a slow network file system, so never read them on a thread that serves requests.
             match tokio::task::spawn_blocking(move || this.refresh()).await {
                 Ok(Ok(())) => warned = false,
+                Ok(Err(error)) if !is_required && error.kind() == std::io::ErrorKind::NotFound => {}
                 Ok(Err(error)) => {
                     if !warned {
                         tracing::warn!(target: LOG_TARGET, folder = %self.path.display(), %error, "cannot load the certificate authorities");

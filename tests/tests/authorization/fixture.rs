@@ -38,10 +38,16 @@ impl Fixture {
 
     /// Starts a cluster with `config` added to each node's configuration.
     pub(crate) async fn with_config(nodes: usize, config: &str) -> Result<Self> {
+        Self::start(nodes, config, "").await
+    }
+
+    /// Starts a cluster whose nodes also trust the CAs in `more_cas` when they call other servers.
+    pub(crate) async fn start(nodes: usize, config: &str, more_cas: &str) -> Result<Self> {
         let dir = TempDir::new()?;
         let external_ca = TestCa::with_name("Other servers")?;
         let file = dir.path().join("others.pem");
         let sections = format!("{}{config}", external_ca.outgoing_section(&file)?);
+        std::fs::write(&file, [external_ca.pem(), more_cas].concat())?;
         let cluster = Cluster::start_with_config(ClusterSetup { nodes, ..ClusterSetup::default() }, &sections).await?;
         let load_balancer = LoadBalancer::start(vec![cluster.nodes[nodes - 1].https_address]).await?;
         let realm = cluster.create_realm_behind(&load_balancer, 0, json!({})).await?;
@@ -57,9 +63,15 @@ impl Fixture {
     }
 
     pub(crate) fn woadctl(&self, args: &str) -> Result<String> {
+        self.woadctl_with(args, &[])
+    }
+
+    /// Runs `woadctl` with further arguments, which may contain spaces.
+    pub(crate) fn woadctl_with(&self, args: &str, more: &[&str]) -> Result<String> {
         let socket = self.cluster.nodes[self.admin_node].data_dir().join("woad.sock");
         let socket = socket.to_string_lossy();
-        let args: Vec<&str> = ["--socket", &socket].into_iter().chain(args.split(' ')).collect();
+        let args: Vec<&str> =
+            ["--socket", &socket].into_iter().chain(args.split(' ')).chain(more.iter().copied()).collect();
         tools::run(&find_program("woadctl")?.to_string_lossy(), &args)
     }
 

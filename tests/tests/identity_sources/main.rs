@@ -22,6 +22,7 @@ mod mock_saml_idp;
 mod npm_provider;
 mod oidc_provider;
 mod oidc_provider_products;
+mod online_ca;
 mod openid_federation;
 mod openid_federation_examples;
 mod openid_federation_fixture;

@@ -32,8 +32,13 @@ pub(crate) struct RecordedRequest {
     pub(crate) parameters: BTreeMap<String, String>,
 }
 
+/// Computes the status and text of a response.
+pub(crate) type MockHandler = Box<dyn Fn(&RecordedRequest) -> (u16, String) + Send>;
+
 #[derive(Default)]
 pub(crate) struct MockState {
+    /// Handlers by path, for responses that depend on the request.
+    pub(crate) handlers: BTreeMap<String, MockHandler>,
     /// Canned responses, keyed by path, or by path, `?` and the value of any one parameter.
     pub(crate) responses: BTreeMap<String, (u16, Value)>,
     /// The PKCE challenge and the tokens for each authorization code.
@@ -91,6 +96,10 @@ async fn serve(request: Request<Incoming>, state: Arc<Mutex<MockState>>) -> Resu
     };
     let mut state = state.lock().unwrap_or_else(PoisonError::into_inner);
     anyhow::ensure!(!state.is_down, "the provider is down");
+    if let Some(handler) = state.handlers.get(&recorded.path) {
+        let (status, text) = handler(&recorded);
+        return Ok(Response::builder().status(status).body(text.into())?);
+    }
     let (status, body) = state.respond(recorded);
     Ok(Response::builder().status(status).body(body.to_string().into())?)
 }

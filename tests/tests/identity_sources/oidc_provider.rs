@@ -293,3 +293,30 @@ async fn user_who_arrives_through_a_provider_is_denied_a_restricted_client() -> 
     provider.sign_in(&fixture, "op", &mira_claims()).await?;
     fixture.cluster.finish().await
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn first_sign_in_through_a_provider_passes_the_hooks_and_rules() -> Result<()> {
+    let (ca, ca_file) = (woad_tests::TestCa::with_name("Hooks")?, tempfile::NamedTempFile::new()?);
+    std::fs::write(&ca_file, ca.pem())?;
+    let fixture = Fixture::with_outgoing(1, &format!("authorities = '{}'\n", ca_file.path().display())).await?;
+    let provider = MockProvider::start_as_source(&fixture, "op", "keycloak", &json!({})).await?;
+    let mut hooks = Vec::new();
+    for point in ["registration", "sign-in"] {
+        let (address, dir) = (woad_tests::free_address()?, tempfile::tempdir()?);
+        let hook = woad_tests::WebhookServer::start(address, &ca, dir.path(), std::time::Duration::ZERO).await?;
+        hook.respond_with(200, &json!({ "decision": "deny", "message": format!("Stopped at {point}") }));
+        fixture.woadctl(&format!("hook set main {point} --point {point} --endpoint https://{address}/"))?;
+        hooks.push((point, hook));
+    }
+    for (point, hook) in hooks {
+        let (browser, page) = provider.log_in(&fixture, "op", &mira_claims()).await?;
+        ensure!(!has_session(&browser) && page_contains(&page, &format!("Stopped at {point}")), "{page:?}");
+        ensure!(fixture.woadctl("user list main")?.contains("mira") == (point == "sign-in"));
+        hook.respond_with(200, &json!({ "decision": "allow" }));
+    }
+    provider.sign_in(&fixture, "op", &mira_claims()).await?;
+    fixture.woadctl("sign-in-rule set main closed --if true --action deny --message Closed")?;
+    let (browser, page) = provider.log_in(&fixture, "op", &mira_claims()).await?;
+    ensure!(!has_session(&browser) && page_contains(&page, "Closed"), "{page:?}");
+    fixture.cluster.finish().await
+}

@@ -191,3 +191,28 @@ async fn required_factor_is_not_enrolled_from_an_old_sign_in() -> Result<()> {
     ensure!(matches!(&page, BrowserPage::Rendered { path, .. } if path == "/login/factor/new"), "{page:?}");
     fixture.cluster.finish().await
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn home_organization_follows_the_provider_and_needs_its_scope() -> Result<()> {
+    const CLAIM: &str = "schac_home_organization";
+    let (fixture, provider) = start_with_provider(&json!({ "home_organization_from": "home" })).await?;
+    let scope = format!("{SCOPE} {CLAIM}");
+    fixture.call("PATCH", "/clients/portal", &json!({ "scope": scope })).await?.expect_status(200)?;
+    fixture.update_realm_settings(&json!({ "include_authn_info": true })).await?;
+    let mira = woad_tests::TestUser { id: String::new(), user_name: "mira".to_owned(), password: String::new() };
+    for (sent, scope, expected) in [
+        (json!("Lab.Example"), scope.as_str(), json!("lab.example")),
+        (json!("lab.example"), SCOPE, Value::Null),
+        (Value::Null, &scope, Value::Null),
+    ] {
+        let (mut browser, _) =
+            provider.log_in(&fixture, "op", &merge(&mira_claims(), &json!({ "home": sent }))).await?;
+        let token = fixture.portal.sign_in(&mut browser, fixture.endpoint(), &mira, scope).await?.access_token;
+        let userinfo = fixture.endpoint().get_with_bearer("/userinfo", &token).await?.json()?;
+        let introspection = fixture.endpoint().introspect(&fixture.introspection_client, &token).await?.json()?;
+        for claims in [userinfo, introspection, decode_claims(&token)?] {
+            ensure!(claims[CLAIM] == expected, "{sent} with {scope}: {claims}");
+        }
+    }
+    fixture.cluster.finish().await
+}

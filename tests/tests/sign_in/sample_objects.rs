@@ -8,7 +8,7 @@ use woad_tests::{Cluster, Realm, find_program, free_address, tools};
 
 /// `woadctl` commands. After the first `|`, that character separates the arguments. `*` marks the end of free text.
 const COMMANDS: &str = "\
-    realm update --cluster-health true --display-name|River Survey*
+    realm update --cluster-health true --view-as-user-minutes 15 --display-name|River Survey*
     user update mira --given|Mira*|--family|Okafor*|--affiliation|Kestrel Laboratory*
     user attribute set mira|office=B12*
     group update river/fish --description|Fish counts*
@@ -23,6 +23,8 @@ const COMMANDS: &str = "\
     organisation create staff --name|Survey office*
     review create --group river --ends NEXT_MONTH --name|Spring review*
     subscription create accounts --event user. --to https://ADDRESS/events
+    sign-in-rule set training --if false --action deny --message|Complete the training first*
+    hook set hr --point sign-in --endpoint https://ADDRESS/hook --attribute office --disabled
     voms create river --host localhost --port PORT";
 
 /// Creates the objects, and appends `suffix` to their names and descriptions.

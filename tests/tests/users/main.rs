@@ -12,4 +12,5 @@ mod roles;
 mod single_use;
 mod suspension;
 mod uniqueness;
+mod view_as_user;
 mod woadctl_login;

@@ -17,14 +17,14 @@ use woad_tests::{TestCa, TokenSet, WebhookServer, eventually, free_address};
 use crate::fixture::Fixture;
 
 /// Every access method, as the domain crate names them. One of that crate's tests writes this list.
-const ACCESS_METHODS: &str = include_str!("../../../api/domain/identity/golden/ways.txt");
+pub(crate) const ACCESS_METHODS: &str = include_str!("../../../api/domain/identity/golden/ways.txt");
 const SCOPE: &str = "openid profile offline_access";
 const EXCHANGE: &str = "urn:ietf:params:oauth:grant-type:token-exchange";
 /// The trusted CAs are loaded shortly after startup.
-const CA_LOAD_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(20);
+pub(crate) const CA_LOAD_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(20);
 
 /// The credential that a user holds before the suspension, if the access method needs one.
-enum HeldCredential {
+pub(crate) enum HeldCredential {
     Nothing,
     Browser(Browser),
     Passkey(Box<Passkey>),
@@ -34,8 +34,8 @@ enum HeldCredential {
     Tokens(TokenSet),
 }
 
-struct AccessFixture {
-    fixture: Fixture,
+pub(crate) struct AccessFixture {
+    pub(crate) fixture: Fixture,
     /// The application that users sign in to.
     portal: TestApplication,
     /// A client that may use the password grant, certificates and token exchange.
@@ -59,7 +59,7 @@ async fn submit_passkey(browser: &mut Browser, page: &BrowserPage, passkey: &mut
 }
 
 impl AccessFixture {
-    async fn new() -> Result<Self> {
+    pub(crate) async fn new() -> Result<Self> {
         let fixture = Fixture::new().await?;
         let admin = &fixture.cluster.nodes[0].admin;
         let realm = &fixture.realm;
@@ -106,7 +106,7 @@ impl AccessFixture {
         HttpsEndpoint::with_source_ip(localhost, self.fixture.certificate_addresses[2], ca, Some(&self.identity_pem))
     }
 
-    fn browser(&self) -> Browser {
+    pub(crate) fn browser(&self) -> Browser {
         Browser::for_node(self.endpoint(), &self.fixture.realm.issuer)
     }
 
@@ -141,7 +141,7 @@ impl AccessFixture {
     }
 
     /// Gives a user the credential that an access method needs.
-    async fn prepare(&self, method: &str, user: &TestUser) -> Result<HeldCredential> {
+    pub(crate) async fn prepare(&self, method: &str, user: &TestUser) -> Result<HeldCredential> {
         let admin = &self.fixture.cluster.nodes[1].admin;
         Ok(match method {
             "password" | "certificate" | "password-grant" | "certificate-grant" | "voms-proxy" | "vo-members" => {
@@ -192,7 +192,12 @@ impl AccessFixture {
     }
 
     /// Returns whether a user gets access on node 3 by this method.
-    async fn has_access(&self, method: &str, user: &TestUser, held_credential: HeldCredential) -> Result<bool> {
+    pub(crate) async fn has_access(
+        &self,
+        method: &str,
+        user: &TestUser,
+        held_credential: HeldCredential,
+    ) -> Result<bool> {
         let endpoint = self.endpoint();
         match (method, held_credential) {
             ("password", _) => {
@@ -294,7 +299,10 @@ impl AccessFixture {
             .build()?;
         let address = format!("https://127.0.0.1:{}/generate-ac", self.fixture.ports[2]);
         let reply = client.get(address).send().await?.text().await?;
-        ensure!(reply.contains("<ac>") || reply.contains("is not active"), "{reply}");
+        ensure!(
+            reply.contains("<ac>") || reply.contains("is not active") || reply.contains("is not authorized"),
+            "{reply}"
+        );
         Ok(reply.contains("<ac>"))
     }
 

@@ -16,14 +16,14 @@ use crate::fixture::Fixture;
 const TLS_12_CONFIG: &str =
     "openssl_conf = all\n[all]\nssl_conf = ssl\n[ssl]\nsystem_default = tls\n[tls]\nMaxProtocol = TLSv1.2\n";
 /// The CA directory is checked every five seconds.
-const CA_RELOAD_TIMEOUT: Duration = Duration::from_secs(20);
+pub(crate) const CA_RELOAD_TIMEOUT: Duration = Duration::from_secs(20);
 
-fn are_clients_installed() -> bool {
+pub(crate) fn are_clients_installed() -> bool {
     let is_found = |name: &str| std::process::Command::new(name).arg("--version").output().is_ok();
     ["voms-proxy-init2", "voms-proxy-init3", "arcproxy"].into_iter().all(is_found)
 }
 
-fn combined_output(output: &std::process::Output) -> String {
+pub(crate) fn combined_output(output: &std::process::Output) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned() + &String::from_utf8_lossy(&output.stderr)
 }
 

@@ -4,10 +4,14 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use anyhow::Result;
-use serde_json::json;
+use http::Method;
+use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::net::TcpStream;
-use woad_tests::{Cluster, NodeSpec, Realm, TestUser, TestVo, eventually, free_address};
+use woad_tests::{
+    Browser, ClientType, Cluster, HttpResponse, NodeSpec, Realm, TestApplication, TestCa, TestUser, TestVo, eventually,
+    free_address,
+};
 
 /// Nodes check for new VOs twice a second.
 const LISTEN_TIMEOUT: Duration = Duration::from_secs(10);
@@ -22,17 +26,26 @@ pub(crate) struct Fixture {
     /// A member of the VO who has a certificate.
     pub(crate) alice: TestUser,
     pub(crate) vo: TestVo,
+    /// The CA of the servers that the nodes call.
+    pub(crate) external_ca: TestCa,
     _dir: TempDir,
 }
 
 impl Fixture {
     pub(crate) async fn new() -> Result<Self> {
+        Self::with_config("").await
+    }
+
+    /// Starts the nodes with these additional sections in their configuration.
+    pub(crate) async fn with_config(sections: &str) -> Result<Self> {
         let dir = TempDir::with_prefix("woad-voms-")?;
         let vo = TestVo::new()?;
         let ports: Vec<u16> = (0..3).map(|_| Ok(free_address()?.port())).collect::<Result<_>>()?;
         let certificate_addresses: Vec<SocketAddr> = (0..3).map(|_| free_address()).collect::<Result<_, _>>()?;
+        let external_ca = TestCa::with_name("Other servers")?;
+        let outgoing = external_ca.outgoing_section(&dir.path().join("others.pem"))?;
         let build_spec = |(port, listen): (&u16, &SocketAddr)| {
-            let extra_sections = format!("[outgoing]\nallow = ['127.0.0.1']\n[certificates]\nlisten = ['{listen}']\n");
+            let extra_sections = format!("{sections}{outgoing}[certificates]\nlisten = ['{listen}']\n");
             let sections = vo.config_sections(*port).replacen("[certificates]\n", &extra_sections, 1);
             Ok(NodeSpec { config_sections: sections, ..NodeSpec::loopback()? })
         };
@@ -44,6 +57,47 @@ impl Fixture {
             let probe = async || TcpStream::connect(("127.0.0.1", *port)).await.ok().map(drop);
             eventually("a VOMS listener", LISTEN_TIMEOUT, probe).await?;
         }
-        Ok(Self { cluster, ports, certificate_addresses, realm, alice, vo, _dir: dir })
+        Ok(Self { cluster, ports, certificate_addresses, realm, alice, vo, external_ca, _dir: dir })
+    }
+
+    /// Sends an admin API request to a path relative to the realm.
+    pub(crate) async fn call_admin(&self, method: &str, path: &str, body: &Value) -> Result<HttpResponse> {
+        let path = format!("/v1/realms/{}{path}", self.realm.id);
+        let body = if body.is_null() { String::new() } else { body.to_string() };
+        self.cluster.nodes[0].admin.send(method, &path, "application/json", body.into()).await
+    }
+
+    pub(crate) async fn update_settings(&self, settings: &Value) -> Result<()> {
+        self.call_admin("PATCH", "", &json!({ "settings": settings })).await?.expect_status(200).map(drop)
+    }
+
+    /// Registers an application that may request these scopes.
+    pub(crate) async fn register_application(&self, id: &str, scope: &str) -> Result<TestApplication> {
+        let application =
+            TestApplication::register(&self.cluster.nodes[0].admin, &self.realm, id, ClientType::Confidential).await?;
+        self.call_admin("PATCH", &format!("/clients/{id}"), &json!({ "scope": scope })).await?.expect_status(200)?;
+        self.cluster.register_secret(&application.client.secret);
+        Ok(application)
+    }
+
+    /// Returns a browser that sends each request to a different node.
+    pub(crate) fn browser(&self) -> Browser {
+        Browser::new(&self.cluster.endpoints(), &self.realm.issuer)
+    }
+
+    pub(crate) async fn obtain_token(
+        &self,
+        application: &TestApplication,
+        user: &TestUser,
+        scope: &str,
+    ) -> Result<String> {
+        Ok(application.sign_in(&mut self.browser(), &self.cluster.nodes[1].https, user, scope).await?.access_token)
+    }
+
+    /// Sends a request with a JSON body to the INDIGO IAM API.
+    pub(crate) async fn call_api(&self, token: &str, method: Method, path: &str, body: &Value) -> Result<HttpResponse> {
+        let endpoint = &self.cluster.nodes[1].https;
+        let request = endpoint.request(method, path).bearer_auth(token).header("content-type", "application/json");
+        endpoint.send(request.body(body.to_string())).await
     }
 }

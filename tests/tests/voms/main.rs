@@ -6,3 +6,6 @@
 mod access_methods;
 mod clients;
 mod fixture;
+mod link_requests;
+mod proxy_api;
+mod rules_and_hooks;

@@ -1,5 +1,7 @@
 // The personal pages of a user who has groups, a certificate, an SSH key and a linked account.
 
+import { readFileSync } from 'node:fs';
+
 import { asked, ensure } from '../conversation.mjs';
 import { signIn } from '../mouse.mjs';
 
@@ -31,4 +33,30 @@ async function deletionRequest() {
   await (await signIn(asked.administrator)).open('/requests/deletions', 'console-requests-deletions-pending');
 }
 
-export const ACCOUNT_STEPS = [filledAccount, passwordChange, deletionRequest];
+async function certificateRequest() {
+  const { follow, look, open, push, type } = await signIn(asked.user);
+  await open('/account/certificates');
+  await follow('Request to link a certificate');
+  const pem = readFileSync(new URL('../../voms/pki/user2.cert.pem', import.meta.url), 'utf8');
+  await type({ 'Name for the certificate': 'Transfer robot', 'Certificate in PEM format': pem });
+  await push('Send the request');
+  await look('account-certificate-requested');
+  const admin = await signIn(asked.administrator);
+  await admin.open('/requests/certificates', 'console-requests-certificates-pending');
+  await admin.push(/^Link the certificate/);
+  await admin.look('console-question-link-certificate');
+}
+
+async function viewAsUser() {
+  const { follow, look, menu, open, openMenu, push } = await signIn(asked.administrator);
+  await open(`/people?search=${asked.user}`);
+  await follow(/^Alice/i);
+  await openMenu('More');
+  await push('View as this user');
+  await look('view-as-user-home');
+  await menu('Security');
+  await look('view-as-user-security');
+  await push('Stop viewing');
+}
+
+export const ACCOUNT_STEPS = [filledAccount, passwordChange, certificateRequest, viewAsUser, deletionRequest];

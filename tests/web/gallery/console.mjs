@@ -12,6 +12,7 @@ import { attempt } from '../page_checks.mjs';
 const NOT_PAGES = /^\/(account\/data|saml\/idp\/metadata|login)$/;
 /** Pages that look different with a query parameter, or that need one. One link is followed for each entry. */
 const WITH_PARAMETERS = [
+  '/access/hook?',
   '/access/organisations?',
   '/access/role?',
   '/applications/*/change?part=access',

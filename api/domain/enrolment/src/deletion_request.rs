@@ -214,7 +214,7 @@ pub fn decide(
 }
 
 /// Queues an email for each recipient. The workflow continues without it, because the pages show the request's state.
-fn notify(
+pub(crate) fn notify(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
     kind: EmailKind,

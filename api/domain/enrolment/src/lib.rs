@@ -9,6 +9,7 @@
 pub mod account_expiry;
 pub mod approver_digest;
 pub mod aup;
+pub mod certificate_request;
 mod dates;
 pub mod deletion_request;
 pub mod email;

@@ -5,7 +5,7 @@ use woad_identity::access::Caller;
 use woad_identity::lifecycle::registration::RequestStatus;
 use woad_identity::realms::realm::Realms;
 
-use crate::{deletion_request, group_request, invitation, registration};
+use crate::{certificate_request, deletion_request, group_request, invitation, registration};
 
 /// The numbers of requests that await one caller's decision.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -18,6 +18,8 @@ pub struct PendingCounts {
     pub claims: usize,
     /// Requests of users to delete their account.
     pub deletions: usize,
+    /// Requests of users to link a certificate.
+    pub certificates: usize,
     /// The time since which the oldest registration request has been pending, in cluster time in ms.
     pub oldest_registration_at_ms: Option<u64>,
     /// The time since which the oldest group membership request has been pending, in cluster time in ms.
@@ -38,6 +40,7 @@ impl PendingCounts {
             registrations: registrations.len(),
             group_requests: group_requests.len(),
             deletions: deletion_request::count_pending(view, &realm.key, caller)?,
+            certificates: certificate_request::count_pending(view, &realm.key, caller)?,
             oldest_registration_at_ms: registrations.iter().map(|request| request.row.changed_ms).min(),
             oldest_group_request_at_ms: group_requests.iter().map(|request| request.row.created_ms).min(),
             claims: invitation::count_claims(view, &realm.key, caller)?,

@@ -53,6 +53,7 @@ pub struct MappedUser {
     pub(crate) profile: Option<MappedProfile>,
     pub(crate) attributes: Option<Vec<Attribute>>,
     pub(crate) assurance: Option<Vec<String>>,
+    pub(crate) home_organization: Option<String>,
     /// The user's groups.
     pub groups: Option<Vec<GroupPath>>,
     /// Notes on values that could not be imported unchanged.
@@ -245,6 +246,7 @@ impl UserMapping {
             source_setting::USER_NAME_FROM,
             source_setting::GROUPS_FROM,
             source_setting::ASSURANCE_FROM,
+            source_setting::HOME_ORGANIZATION_FROM,
             source_setting::LOGIN_ATTRIBUTES,
         ];
         let mut names: BTreeSet<&str> =
@@ -319,6 +321,8 @@ impl UserMapping {
             let is_verified = is_verified.unwrap_or_else(|| source.is_on(source_setting::TRUST_ADDRESSES));
             user.profile = Some(MappedProfile::from_claims(&self.profile, claims, is_verified, &mut user.notes));
             user.assurance = map_assurance(source.text(source_setting::ASSURANCE_FROM), claims, &mut user.notes);
+            user.home_organization =
+                map_home_organization(source.text(source_setting::HOME_ORGANIZATION_FROM), claims, &mut user.notes);
         }
         if !self.is_authoritative() {
             return Ok(user);
@@ -450,6 +454,17 @@ fn build_attributes(
         }
     }
     valid
+}
+
+/// Returns the domain name of the user's home organisation, if the settings specify a claim for it.
+fn map_home_organization(claim: &str, claims: &Claims, notes: &mut Vec<String>) -> Option<String> {
+    let received = claims.get_all(Some(claim).filter(|claim| !claim.is_empty())?).unwrap_or_default();
+    let domain = received.first().map(|domain| domain.trim().to_lowercase()).unwrap_or_default();
+    if let Err(invalid) = (UserPatch { home_organization: Some(domain.clone()), ..UserPatch::default() }).validate() {
+        notes.push(format!("{claim} was skipped: it {}", invalid.reason));
+        return Some(String::new());
+    }
+    Some(domain)
 }
 
 /// Returns the user's identity assurance values, if the settings specify a claim for them.

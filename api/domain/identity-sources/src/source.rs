@@ -83,6 +83,18 @@ impl SourceConfig {
         woad_identity::users::identity_source::list(read, realm)?.iter().map(Self::from_stored).collect()
     }
 
+    /// Whether the provider is an online CA. It issues certificates to signed-in users, and no user signs in with it.
+    #[must_use]
+    pub fn is_online_ca(&self) -> bool {
+        self.kind == SourceKind::Oidc && self.text(source_setting::CALLBACK) == "rcauth"
+    }
+
+    /// Whether users can sign in at this source.
+    #[must_use]
+    pub fn is_sign_in_provider(&self) -> bool {
+        self.kind.is_provider() && self.text(source_setting::CALLBACK) != "rcauth"
+    }
+
     /// Lists the enabled providers at which users can sign in, without their secrets.
     ///
     /// # Errors
@@ -90,7 +102,7 @@ impl SourceConfig {
     pub fn list_providers(read: &impl Read, realm: &RealmId) -> Result<Vec<Self>, AbortError> {
         Ok(Self::list(read, realm)?
             .into_iter()
-            .filter(|source| source.kind.is_provider() && source.is_on(source_setting::ENABLED))
+            .filter(|source| source.is_sign_in_provider() && source.is_on(source_setting::ENABLED))
             .collect())
     }
 

@@ -225,7 +225,11 @@ fn build_patch(
     notes: &mut Vec<String>,
 ) -> Result<UserPatch, AbortError> {
     let PatchTarget { id, row } = target;
-    let mut patch = UserPatch { assurance: user.assurance.clone(), ..UserPatch::default() };
+    let mut patch = UserPatch {
+        assurance: user.assurance.clone(),
+        home_organization: user.home_organization.clone(),
+        ..UserPatch::default()
+    };
     if let Some(upstream) = &user.attributes {
         let is_local = |attribute: &&user::Attribute| {
             attribute.provenance != UPSTREAM.to_stored() && upstream.iter().all(|other| other.name != attribute.name)

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use raft_store_core::{Key as _, Row as _, Table};
 
-use crate::authentication::{backchannel_logout, factor, required_action, session, trusted_device};
+use crate::authentication::{backchannel_logout, factor, hook, required_action, session, sign_in_rule, trusted_device};
 use crate::clients::{cedar_policies, client, workload};
 use crate::events::schedule::{ScheduledEvents, Transition};
 use crate::events::{outbox, stats, subscription};
@@ -295,6 +295,39 @@ fn custom_claims_and_workload_issuers() {
         issuer: text("i"), jwks: text("k"), max_lifetime_seconds: 3, created_revision: 4
     });
     compare("tables-claims-and-workloads.txt", &lines);
+}
+
+#[test]
+fn sign_in_rules_and_hooks() {
+    let mut lines = String::new();
+    let rule = sign_in_rule::StoredRule { name: text("n"), condition: text("c"), action: 3, message: text("m") };
+    record!(lines, sign_in_rule::RuleLists, (vo(), text("wiki")), { rules: vec![rule] });
+    record!(lines, hook::Hooks, (vo(), text("hr")), {
+        point: 1, is_authzen: true, url: text("u"), clients: vec![text("c")], attributes: vec![text("a")],
+        redirect_url: text("r"), continues_on_failure: true, disabled: true, token_url: text("t"), client_id: text("i"),
+        secret: vec![11], previous_secret: vec![12], previous_secret_until_ms: 13, secret_set_ms: 14
+    });
+    record!(lines, required_action::PendingSignIns, (vo(), TokenHash::digest(b"p")), {
+        passed_hooks: vec![text("h")], step_hook: text("s"), step_state: vec![12], ..Default::default()
+    });
+    compare("tables-rules-and-hooks.txt", &lines);
+}
+
+#[test]
+fn proxies_certificate_requests_and_user_views() {
+    use crate::lifecycle::certificate_request::CertificateRequests;
+    use crate::users::user::stored_proxy::{StoredProxies, StoredProxy};
+
+    let mut lines = String::new();
+    let proxy =
+        StoredProxy { subject: text("s"), issuer: text("i"), sealed: vec![3], expires_ms: 4, created_revision: 5 };
+    record!(lines, StoredProxies, (vo(), USER), { proxies: vec![proxy] });
+    record!(lines, CertificateRequests, (vo(), crate::RequestId([3; 16])), {
+        user: vec![1], subject: text("s"), issuer: text("i"), pem: text("p"), label: text("l"), notes: text("n"), created_ms: 7
+    });
+    let view = session::UserView { user: vec![1], expires_ms: 2 };
+    record!(lines, session::Sessions, (vo(), TokenHash::digest(b"s")), { user_view: Some(view), ..Default::default() });
+    compare("tables-proxies.txt", &lines);
 }
 
 #[test]

@@ -53,4 +53,6 @@ raft_store_core::mutants! {
     ExportWritesGroupIds = "export-writes-group-ids",
     /// A user whose access was ever revoked, as by a new password, cannot add a second factor.
     StepUpFailsAfterRevocation = "step-up-fails-after-revocation",
+    /// The sign-in rules of an audience are not evaluated.
+    AudienceRulesIgnored = "audience-rules-ignored",
 }

@@ -4,20 +4,21 @@ use raft_store_core::backfill::IndexBackfill;
 use raft_store_core::{AbortError, IndexId, MarkerId, SetId, Table, TableDescriptor, TableId, Tx};
 
 use crate::authentication::{
-    backchannel_logout, factor, password, password_reset_link, required_action, session, signin, trusted_device,
+    backchannel_logout, factor, hook, password, password_reset_link, required_action, session, sign_in_rule, signin,
+    trusted_device,
 };
 use crate::clients::{cedar_policies, client, workload};
 use crate::events::{audit, delivery_log, outbox, rejection, schedule, stats, subscription};
 use crate::ids::{RealmId, UserId};
 use crate::lifecycle::erasure::TraceScanner;
 use crate::lifecycle::{
-    aup, client_use, deletion_request, email_rate_limit, email_template, erasure, expiry, group_request, import_ledger,
-    invitation, last_use, membership_expiry_cursor, registration,
+    aup, certificate_request, client_use, deletion_request, email_rate_limit, email_template, erasure, expiry,
+    group_request, import_ledger, invitation, last_use, membership_expiry_cursor, registration,
 };
 use crate::protocols::oauth::{authorize, code, device, exchange, refresh};
 use crate::protocols::{federation_key, voms};
 use crate::realms::realm;
-use crate::restore::restriction::{clients, groups, policies, realms, users};
+use crate::restore::restriction::{clients, extensions, groups, policies, realms, users};
 use crate::restore::table_lifecycle::{Lifecycle, OnExtract, OnRestore, OnScrub, TableLifecycle};
 use crate::restore::{hold_deadlines, keep_latest, scrub_records};
 use crate::tokens::{consent, custom_claim, keys, realm_scope, scope_policy, token};
@@ -247,6 +248,11 @@ tables! {
     203 CLAIM_SETS: custom_claim::ClaimSets => NoUsers, [List(clients::compare_claim_set)], Omit, Unrelated;
     204 WORKLOAD_ISSUERS: workload::WorkloadIssuers => NoUsers, [List(clients::compare_workload_issuer)], Omit, Unrelated;
     205 CLIENT_LOGOS: client::ClientLogos => NoUsers, [RollBack], Omit, Unrelated;
+    206 SIGN_IN_RULES: sign_in_rule::RuleLists => NoUsers, [List(extensions::compare_rule_list)], Omit, Unrelated;
+    207 HOOKS: hook::Hooks => NoUsers, [List(extensions::compare_hook)], Omit, Unrelated;
+    208 STORED_PROXIES: user::stored_proxy::StoredProxies => Purged(1, user::stored_proxy::purge), [End], Omit, OmittedForUsers;
+    209 CERTIFICATE_REQUESTS: certificate_request::CertificateRequests => Purged(1, certificate_request::purge),
+        [KeepLatestBy(keep_latest::drop_decided_certificate_requests)], Omit, OmittedForUsers;
     320 CLIENT_USES: client_use::ClientUses => Purged(1, client_use::purge), [RollBack], Omit, OmittedForUsers;
     321 DELETION_REQUESTS: deletion_request::DeletionRequests => Purged(1, deletion_request::purge),
         [KeepLatestBy(keep_latest::copy_deletion_requests)], Omit, OmittedForUsers;
@@ -313,6 +319,7 @@ pub(crate) const USERS_BY_FULL_NAME: IndexId = IndexId(148);
 pub(crate) const USERS_BY_CANONICAL_IDENTITY: IndexId = IndexId(390);
 pub(crate) const GROUP_REQUESTS_BY_USER: IndexId = IndexId(155);
 pub(crate) const PENDING_GROUP_REQUESTS: IndexId = IndexId(156);
+pub(crate) const CERTIFICATE_REQUESTS_BY_USER: IndexId = IndexId(209);
 pub(crate) const PENDING_DELETION_REQUESTS: IndexId = IndexId(320);
 pub(crate) const ADMINISTRATOR_GRANTS: IndexId = IndexId(355);
 pub(crate) const INVITATION_BY_TOKEN: IndexId = IndexId(150);
@@ -373,6 +380,9 @@ pub(crate) const WORKLOAD_ISSUERS_OF_REALM: SetId = SetId(187);
 pub(crate) const CLAIM_SETS_OF_KIND: SetId = SetId(188);
 pub(crate) const CLIENTS_WITH_ORIGIN_HOST: SetId = SetId(190);
 pub(crate) const DOCUMENT_CLIENTS: SetId = SetId(194);
+pub(crate) const SIGN_IN_RULES_OF_REALM: SetId = SetId(206);
+pub(crate) const HOOKS_OF_REALM: SetId = SetId(207);
+pub(crate) const CERTIFICATE_REQUESTS_OF_USER: SetId = SetId(209);
 
 pub(crate) const REALM_NOT_BEFORE: MarkerId = MarkerId(100);
 pub(crate) const CLIENT_NOT_BEFORE: MarkerId = MarkerId(101);

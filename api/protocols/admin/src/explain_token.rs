@@ -9,6 +9,8 @@ use serde_json::{Map, Value};
 use woad_admin_api::explain::ExplainTokenRequest;
 use woad_http::Problem;
 use woad_identity::access::{AccessSubject, ClientAccessDenial, check_client_access};
+use woad_identity::authentication::hook;
+use woad_identity::authentication::sign_in_rule::{self, RuleDecision, RuleOutcome, RuleTarget};
 use woad_identity::clients::client::registration::document;
 use woad_identity::clients::client::{Client, GrantType, access_group_names};
 use woad_identity::protocols::forward_auth::{self, ForwardAuthDenial};
@@ -18,12 +20,13 @@ use woad_identity::tokens::scope::ScopeList;
 use woad_identity::tokens::scope_policy::ScopePolicyDecision;
 use woad_identity::tokens::token::{
     self, IssueTokenError, PreviewRequest, ScopeDropReason, ScopeExplanation, ScopeGrantReason, ScopeVerdict,
-    TokenExplanation, TokenPreview, TokenSizeEstimate, explain,
+    TokenExplanation, TokenPreview, TokenSizeEstimate, UserAuthentication, explain,
 };
 use woad_identity::{ClientId, RecordKey as _};
 
 use crate::call::{AdminCall, bad_request, client_not_found};
 use crate::clients::describe_stale_document;
+use crate::sign_in_rules::RuleDecisionView;
 use crate::users::UserRef;
 
 /// The decision on one scope.
@@ -66,6 +69,12 @@ pub(crate) struct TokenExplanationView {
     warning: Option<String>,
     /// The decision on each requested scope, in order.
     scopes: Vec<ScopeDecisionView>,
+    /// The sign-in rule that decides each list: the realm's, the client's and those of the audiences.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    sign_in_rules: Vec<RuleDecisionView>,
+    /// The hooks that a real request would also have to pass. They are not asked.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    hooks: Vec<String>,
     /// The claims of the access token, except for `jti`. Claims are not previewed for a token exchange.
     #[serde(skip_serializing_if = "Map::is_empty")]
     access_token_claims: Map<String, Value>,
@@ -207,6 +216,15 @@ impl TokenExplanationView {
         }
     }
 
+    fn add_rule_decisions(&mut self, decisions: &[RuleDecision]) {
+        self.sign_in_rules = decisions.iter().map(Into::into).collect();
+        for denial in
+            decisions.iter().filter(|decision| matches!(decision.outcome, RuleOutcome::Denied | RuleOutcome::Failed(_)))
+        {
+            self.reject(denial.to_string());
+        }
+    }
+
     /// Marks the request as rejected. The first reason is kept.
     fn reject(&mut self, reason: String) {
         self.verdict = "refused";
@@ -277,9 +295,16 @@ pub(crate) async fn explain_token(call: AdminCall<ExplainTokenRequest>) -> Resul
             Err(IssueTokenError::ClientAccessDenied(denial)) => Some(describe_denial(view, denial)?),
             _ => None,
         };
+        let granted = explained.outcome.clone().unwrap_or_default();
         let mut response = to_explanation_view(explained, &audience);
+        let target = RuleTarget { client: &client, audiences: audience.values(), scopes: &granted };
+        response.hooks = hook::list_for_token(view, &realm.key, target, user.is_some(), &call.caller)?;
         response.document_note = describe_stale_document(&client.row, view.now());
         response.reason = denial.or(response.reason);
+        if let Some(user) = user {
+            let subject = UserAuthentication::with_password(user, body.mfa);
+            response.add_rule_decisions(&sign_in_rule::explain(view, &realm, subject, Some(target), &call.caller)?);
+        }
         if let Some(from) = &from {
             let from = access.client(from)?.ok_or_else(client_not_found)?;
             response.add_exchange_result(exchange::explain(view, &realm, &from, &client, &requested)?);

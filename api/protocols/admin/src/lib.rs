@@ -22,6 +22,7 @@ mod backups;
 #[cfg(test)]
 mod batch_test;
 mod call;
+mod certificate_requests;
 mod claims;
 #[cfg(test)]
 mod client_documents_test;
@@ -51,6 +52,7 @@ mod group_requests_test;
 mod groups;
 #[cfg(test)]
 mod groups_test;
+mod hooks;
 #[cfg(test)]
 mod identities_test;
 mod identity_sources;
@@ -83,6 +85,7 @@ mod responses;
 mod restore_test;
 mod scope_policies;
 mod scopes;
+mod sign_in_rules;
 mod stale_reads;
 #[cfg(test)]
 mod stale_reads_test;
@@ -98,10 +101,10 @@ mod workload_issuers;
 
 use axum::Router;
 use woad_admin_api::{
-    audit as audit_api, aup as aup_api, backup, claim, client, cluster as cluster_api, deletion_request,
-    email_template, erasure as erasure_api, exchange, explain, group, group_request, identity_source, invitation,
-    lifecycle as lifecycle_api, outbox as outbox_api, realm, registration, role, scope, scope_policy,
-    settings as settings_api, signing_key, user, voms as voms_api, workload_issuer,
+    audit as audit_api, aup as aup_api, backup, certificate_request, claim, client, cluster as cluster_api,
+    deletion_request, email_template, erasure as erasure_api, exchange, explain, group, group_request, hook,
+    identity_source, invitation, lifecycle as lifecycle_api, outbox as outbox_api, realm, registration, role, scope,
+    scope_policy, settings as settings_api, sign_in_rule, signing_key, user, voms as voms_api, workload_issuer,
 };
 use woad_http::{ErrorFormat, Metrics, Route, Routes, Services, middleware};
 use woad_identity::access::Permission::{
@@ -235,6 +238,17 @@ fn add_realm_operations(operations: OperationRegistry) -> OperationRegistry {
         .with_permission(ReadClients, workload_issuer::LIST, workload_issuers::list)
         .with_permission(Administer, workload_issuer::SET, workload_issuers::set)
         .with_permission(Administer, workload_issuer::DELETE, workload_issuers::delete)
+        .with_permission(ReadRealm, sign_in_rule::LIST, sign_in_rules::list)
+        .with_permission(ReadRealm, sign_in_rule::LIST_FOR_CLIENT, sign_in_rules::list_for_client)
+        .with_permission(ReadRealm, sign_in_rule::TRY, sign_in_rules::try_rules)
+        .with_permission(Administer, sign_in_rule::SET, sign_in_rules::set)
+        .with_permission(Administer, sign_in_rule::SET_FOR_CLIENT, sign_in_rules::set_for_client)
+        .with_permission(ReadRealm, hook::LIST, hooks::list)
+        .with_permission(Administer, hook::SET, hooks::set)
+        .with_permission(Administer, hook::DELETE, hooks::delete)
+        .with_permission(Administer, hook::DISABLE, hooks::disable)
+        .with_permission(Administer, hook::ENABLE, hooks::enable)
+        .with_permission(Administer, hook::TEST, hooks::test)
         .with_permission(Administer, scope_policy::CREATE, scope_policies::create)
         .with_permission(ReadRealm, scope_policy::LIST, scope_policies::list)
         .with_permission(ReadRealm, scope_policy::SHOW, scope_policies::show)
@@ -345,6 +359,9 @@ fn add_group_operations(operations: OperationRegistry) -> OperationRegistry {
         .with_permission(ReadUsers, deletion_request::LIST, deletion_requests::list)
         .with_permission(Provision, deletion_request::APPROVE, deletion_requests::approve)
         .with_permission(Provision, deletion_request::REJECT, deletion_requests::reject)
+        .with_permission(ReadUsers, certificate_request::LIST, certificate_requests::list)
+        .with_permission(Provision, certificate_request::APPROVE, certificate_requests::approve)
+        .with_permission(Provision, certificate_request::REJECT, certificate_requests::reject)
         .with_permission(ReadUsers, group::MEMBERS, groups::members::list_members)
         .with_permission(Provision, group::ADD_MEMBER, groups::members::add_member)
         .with_permission(Provision, group::REMOVE_MEMBER, groups::members::remove_member)

@@ -211,3 +211,9 @@ pub(crate) struct WorkloadIssuerPath {
 pub(crate) struct FederationEntityPath {
     pub(crate) entity: String,
 }
+
+/// The path parameter that specifies a hook.
+#[derive(Deserialize)]
+pub(crate) struct HookPath {
+    pub(crate) name: String,
+}

@@ -11,6 +11,7 @@ mod account;
 mod approved_sites;
 mod audit;
 mod aup;
+mod certificate_requests;
 mod client;
 mod config;
 mod email_health;
@@ -26,6 +27,7 @@ mod password;
 mod password_reset;
 mod path;
 mod policy;
+mod proxy_certificates;
 mod registration;
 pub mod scim;
 mod scopes;
@@ -62,6 +64,8 @@ pub fn routes() -> Routes<Services> {
         account::add_operations,
         group::add_operations,
         group_requests::add_operations,
+        certificate_requests::add_operations,
+        proxy_certificates::add_operations,
         config::add_operations,
         client::add_operations,
         token::add_operations,

@@ -55,6 +55,21 @@ fn rows() -> Vec<PermissionRow> {
         row("POST", "/iam/authenticator-app/disable?code=none", [X, X, X, X, X, X, X], SELF, 409, no_body()),
         row("GET", "/iam/me/authorities", [X, X, X, X, X, X, X], SELF, 200, no_body()),
         row("GET", "/actuator/info", [X, X, X, X, X, X, X], "", 200, no_body()),
+        row("GET", "/iam/cert_link_requests", [X, X, X, X, X, X, X], SELF, 200, no_body()),
+        row("POST", "/iam/cert_link_requests", [X, X, X, X, X, X, X], SELF, 400, json!({ "label": "x" })),
+        row("GET", "/iam/cert_link_requests/{nothing}", [O, O, X, X, X, O, X], READ, 400, no_body()),
+        row("DELETE", "/iam/cert_link_requests/{nothing}", [O, O, O, O, X, O, X], WRITE, 400, no_body()),
+        row("POST", "/iam/cert_link_requests/{nothing}/approve", [O, O, O, O, X, O, X], WRITE, 400, no_body()),
+        row(
+            "POST",
+            "/iam/cert_link_requests/{nothing}/reject?motivation=x",
+            [O, O, O, O, X, O, X],
+            WRITE,
+            400,
+            no_body(),
+        ),
+        row("PUT", "/iam/account/me/proxycert", [X, X, X, X, X, X, X], SELF, 404, json!({ "certificate_chain": "" })),
+        row("DELETE", "/iam/account/me/proxycert", [X, X, X, X, X, X, X], SELF, 204, no_body()),
         row("GET", "/iam/group_requests", [X, X, X, X, X, X, X], "", 200, no_body()),
         row(
             "POST",
@@ -280,8 +295,10 @@ async fn permission_table_covers_every_operation() {
     };
     for (method, path, requires) in crate::routes().declared() {
         use woad_http::RequirementKind::{OptionalAuth, Public};
-        // Only the user can change their own password, regardless of other permissions.
-        let is_exempt = matches!(requires, Public | OptionalAuth) || path == "/iam/password-update";
+        // Only the user can change their own password, regardless of other permissions. A proxy also needs a client
+        // secret, and is tested in tests/tests/voms/proxy_api.rs.
+        let is_exempt =
+            matches!(requires, Public | OptionalAuth) || ["/iam/password-update", "/iam/proxycert"].contains(&path);
         assert_eq!(has_row(method.as_str(), path), !is_exempt, "{method} {path}");
     }
 }

@@ -68,6 +68,16 @@ impl ClientCheckError {
     }
 }
 
+/// The error of an operation that authenticates a client.
+pub(crate) trait ClientOperationError: From<ClientCheckError> + Send {
+    /// Whether the operation is repeated, with the same credentials, once hooks have answered.
+    fn is_waiting_for_hooks(&self) -> bool {
+        false
+    }
+}
+
+impl ClientOperationError for ClientCheckError {}
+
 /// The realm and the authenticated client of a call.
 pub(crate) type RealmClient = (StoredRecord<Realms>, AuthenticatedClient);
 
@@ -80,7 +90,7 @@ pub(crate) fn authenticate_client(
     Ok(match authenticate(read, &realm.key, &call.credentials.to_presented())? {
         Ok(client) => {
             call.set_authenticated_client(&realm.row, &client, read.now());
-            Ok((realm, client.with_possession(call.proof_of_possession())))
+            Ok((realm, client.with_possession(call.proof_of_possession()).with_hook_answers(call.hook_answers.clone())))
         }
         Err(error) => Err(error.into()),
     })
@@ -103,19 +113,38 @@ fn authenticate_client_once(
         Some(Ok(proof)) => proof.consume(tx, client.stored(), call.proof_of_possession())?,
         Some(Err(failure)) => Err(*failure),
     };
+    let client = client.with_hook_answers(call.hook_answers.clone());
     Ok(possession.map(|possession| (realm, client.with_possession(possession))).map_err(ClientCheckError::from))
 }
 
-/// Returns whether this result consumes the credentials that the call presented. An assertion is always consumed. A
-/// DPoP proof is consumed only if the request succeeds: otherwise anyone could cause writes by sending proofs in the
-/// name of a public client.
-fn consumes_credentials<T, E>(call: &ClientCall, result: &Result<T, E>) -> bool {
-    call.credentials.is_single_use() || (call.is_single_use() && result.is_ok())
+/// Returns whether this result consumes the credentials that the call presented. An assertion is consumed unless the
+/// operation will be repeated with the answers of hooks. A DPoP proof is consumed only if the request succeeds:
+/// otherwise anyone could cause writes by sending proofs in the name of a public client.
+fn consumes_credentials<T, E: ClientOperationError>(call: &ClientCall, result: &Result<T, E>) -> bool {
+    match result {
+        Ok(_) => call.is_single_use(),
+        Err(error) => call.credentials.is_single_use() && !error.is_waiting_for_hooks(),
+    }
+}
+
+/// Consumes the single-use credentials of a request that has changed nothing else.
+pub(crate) async fn consume_credentials(
+    services: &Services,
+    call: &ClientCall,
+) -> Result<Result<(), ClientCheckError>, StoreError> {
+    let request = call.context.store_request();
+    let consume = services.store.transact(&request, |tx| {
+        Ok(match authenticate_client_once(tx, call)? {
+            Ok(_) => TxDecision::Commit(Ok(())),
+            Err(error) => TxDecision::NoWrite(Err(error)),
+        })
+    });
+    Ok(consume.await?.value)
 }
 
 /// Authenticates the call's client and runs an operation in one transaction. Single-use credentials are consumed in
 /// that transaction or, if the operation writes nothing, in a second one.
-pub(crate) async fn transact_as_client<T: Send, E: From<ClientCheckError> + Send>(
+pub(crate) async fn transact_as_client<T: Send, E: ClientOperationError>(
     services: &Services,
     call: &ClientCall,
     mut operation: impl FnMut(&mut Tx<'_>, &RealmClient) -> Result<TxDecision<Result<T, E>>, AbortError> + Send,
@@ -133,23 +162,15 @@ pub(crate) async fn transact_as_client<T: Send, E: From<ClientCheckError> + Send
         Ok(decision)
     });
     let outcome = outcome.await?;
-    if must_consume {
-        let consume = services.store.transact(&request, |tx| {
-            Ok(match authenticate_client_once(tx, call)? {
-                Ok(_) => TxDecision::Commit(Ok(())),
-                Err(error) => TxDecision::NoWrite(Err(error)),
-            })
-        });
-        if let Err(error) = consume.await?.value {
-            return Ok(StoreResponse { value: Err(error.into()), ..outcome });
-        }
+    if must_consume && let Err(error) = consume_credentials(services, call).await? {
+        return Ok(StoreResponse { value: Err(error.into()), ..outcome });
     }
     Ok(outcome)
 }
 
 /// Runs a read-only operation for a client with single-use credentials, which are consumed in the same transaction.
 /// Callers box the future, so that other requests do not have to reserve space for it.
-pub(crate) async fn read_with_single_use_credentials<T: Send, E: From<ClientCheckError> + Send>(
+pub(crate) async fn read_with_single_use_credentials<T: Send, E: ClientOperationError>(
     services: &Services,
     call: &ClientCall,
     mut operation: impl FnMut(&Tx<'_>, &RealmClient) -> Result<Result<T, E>, AbortError> + Send,

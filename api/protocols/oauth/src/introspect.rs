@@ -12,7 +12,9 @@ use woad_identity::clients::client::registration::should_record_use;
 use woad_identity::lifecycle::expiry::LifecycleSubject;
 use woad_identity::tokens::token::{Introspection, IntrospectionDenial, IntrospectionInactiveReason, introspect};
 
-use crate::client_auth::{ClientCheckError, RealmClient, authenticate_client, read_with_single_use_credentials};
+use crate::client_auth::{
+    ClientCheckError, ClientOperationError, RealmClient, authenticate_client, read_with_single_use_credentials,
+};
 
 /// The reason why an introspection request is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -24,6 +26,8 @@ enum IntrospectError {
     #[error(transparent)]
     Denied(#[from] IntrospectionDenial),
 }
+
+impl ClientOperationError for IntrospectError {}
 
 impl IntrospectError {
     fn into_oauth_error(self, client_id: &str) -> OAuthError {

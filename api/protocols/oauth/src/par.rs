@@ -14,7 +14,7 @@ use woad_identity::protocols::oauth::authorize::{
     self, AuthorizeError, AuthorizeRequestError, IncomingRequest, PUSHED_REQUEST_LIFETIME_SECONDS, PushedRequests,
 };
 
-use crate::client_auth::{ClientCheckError, RealmClient, transact_as_client};
+use crate::client_auth::{ClientCheckError, ClientOperationError, RealmClient, transact_as_client};
 
 /// The reason why a pushed request is not stored.
 #[derive(Debug, thiserror::Error)]
@@ -32,6 +32,8 @@ enum PushError {
     #[error(transparent)]
     Random(#[from] RandomError),
 }
+
+impl ClientOperationError for PushError {}
 
 impl PushError {
     fn into_oauth_error(self, client_id: &str) -> OAuthError {

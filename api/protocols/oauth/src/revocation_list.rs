@@ -9,7 +9,9 @@ use woad_identity::clients::client::registration::should_record_use;
 use woad_identity::lifecycle::expiry::LifecycleSubject;
 use woad_identity::tokens::token::{RevocationListError, build_revocation_page};
 
-use crate::client_auth::{ClientCheckError, RealmClient, authenticate_client, read_with_single_use_credentials};
+use crate::client_auth::{
+    ClientCheckError, ClientOperationError, RealmClient, authenticate_client, read_with_single_use_credentials,
+};
 
 /// The reason why the revocation list is not returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -21,6 +23,8 @@ enum RevocationsRequestError {
     #[error(transparent)]
     List(#[from] RevocationListError),
 }
+
+impl ClientOperationError for RevocationsRequestError {}
 
 fn load_page(
     services: &Services,

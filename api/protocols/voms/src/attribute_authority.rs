@@ -8,9 +8,11 @@ use rustls_pki_types::CertificateDer;
 use woad_attribute_certificates::{
     AttributeCertificateContent, AttributeCertificateSigner, GenericAttribute, IssuanceError, SerialNumber,
 };
+use woad_connectors::hooks::{HookClient, HookRejection};
 use woad_connectors::{SourceRequestContext, has_queryable_source};
 use woad_grid_certificates::{CaTrustStore, ValidatedChain};
 use woad_http::{ClientCertError, ClientCertValidator, RequestContext, Services};
+use woad_identity::authentication::hook::{HookAnswers, HookQuery};
 use woad_identity::lifecycle::expiry::LifecycleSubject;
 use woad_identity::protocols::voms::{
     self, Fqan, FqanRequest, MemberListError, SignerCache, Vo, VomsAttributes, VomsDenial,
@@ -55,6 +57,12 @@ struct IssuancePlan {
     authority_uri: String,
     max_lifetime: Duration,
     now: Timestamp,
+}
+
+/// The state of a request that is not denied.
+enum Authorization {
+    Granted(Box<IssuancePlan>),
+    HooksPending(Box<HookQuery>),
 }
 
 /// Whether a server-only certificate is accepted from a client.
@@ -147,9 +155,14 @@ impl AttributeAuthority {
             VomsError::new(VomsErrorCode::UnauthenticatedClient, format!("your certificate: {error}"))
         })?;
         let held_fqans = voms::proxy_fqans(&presented.attribute_certificates, Some(vo));
-        let plan = self
-            .authorize(vo, client, &identity, &FqanRequest { proxy_fqans: held_fqans, ..params.fqans.clone() })
-            .await??;
+        let requested = FqanRequest { proxy_fqans: held_fqans, ..params.fqans.clone() };
+        let mut hooks = HookClient::new(&self.services, &client.context);
+        let plan = loop {
+            match self.authorize(vo, client, &identity, &requested, hooks.answers()).await?? {
+                Authorization::Granted(plan) => break plan,
+                Authorization::HooksPending(query) => hooks.ask(&query).await?,
+            }
+        };
         if let Dialect::Xml { base64, .. } = params.dialect
             && params.list_only
         {
@@ -167,7 +180,8 @@ impl AttributeAuthority {
         client: &ClientInfo<'_>,
         identity: &CertificateIdentity,
         requested: &FqanRequest,
-    ) -> Result<Result<IssuancePlan, VomsError>, VomsError> {
+        answers: &HookAnswers,
+    ) -> Result<Result<Authorization, VomsError>, VomsError> {
         let store = &self.services.store;
         let request = client.context.store_request();
         let load_settings = |view: &View<'_>| {
@@ -177,7 +191,7 @@ impl AttributeAuthority {
         };
         let (grace, realm_with_source) =
             store.view(&request, Freshness::Local, load_settings).await.map_err(unavailable)?.value;
-        let evaluate = |view: &View<'_>| self.evaluate(view, vo, identity, requested);
+        let evaluate = |view: &View<'_>| self.evaluate(view, vo, identity, requested, answers);
         let decision = store.view(&request, Freshness::Issuing { grace }, evaluate).await.map_err(unavailable)?;
         // Without a quorum a source's response could not be stored, so the realm's grace covers the source too.
         let is_within_grace = decision.value.is_ok() && !decision.age.is_zero();
@@ -218,11 +232,16 @@ impl AttributeAuthority {
         name: &VoName,
         identity: &CertificateIdentity,
         requested: &FqanRequest,
-    ) -> Result<Result<IssuancePlan, VomsError>, AbortError> {
+        answers: &HookAnswers,
+    ) -> Result<Result<Authorization, VomsError>, AbortError> {
         let Some(vo) = voms::find_by_name(view, name)? else {
             return Ok(Err(VomsError::new(VomsErrorCode::InternalError, format!("the VO {name} is no longer served"))));
         };
-        let attributes = match voms::resolve_attributes(view, &vo, identity, requested)? {
+        let resolved = voms::resolve_attributes(view, &vo, identity, requested)?;
+        if let Some(query) = voms::find_pending_hooks(view, &vo, identity, &resolved, answers)? {
+            return Ok(Ok(Authorization::HooksPending(query)));
+        }
+        let attributes = match resolved {
             Ok(attributes) => attributes,
             Err(denial) => return Ok(Err(denial.into())),
         };
@@ -234,14 +253,14 @@ impl AttributeAuthority {
                 format!("the VO {name} has no signing certificate yet"),
             )));
         };
-        Ok(Ok(IssuancePlan {
+        Ok(Ok(Authorization::Granted(Box::new(IssuancePlan {
             attributes,
             realm: vo.realm_id().to_string(),
             signer,
             authority_uri: authority_uri(name, &vo.row),
             max_lifetime: Duration::from_secs(vo.row.max_lifetime_seconds.into()),
             now: view.now(),
-        }))
+        }))))
     }
 
     fn issue(
@@ -372,6 +391,15 @@ impl From<VomsDenial> for VomsError {
             _ => VomsErrorCode::NoSuchUser,
         };
         Self::new(reason, denial.to_string())
+    }
+}
+
+impl From<HookRejection> for VomsError {
+    fn from(rejection: HookRejection) -> Self {
+        match rejection.into_denial() {
+            Ok(message) => Self::new(VomsErrorCode::NoSuchUser, format!("User is not authorized: {message}")),
+            Err(unavailable) => Self::new(VomsErrorCode::Unavailable, unavailable.text()),
+        }
     }
 }
 

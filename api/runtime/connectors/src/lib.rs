@@ -1,5 +1,5 @@
 //! Connectors to identity sources: LDAP directories, OpenID Connect and OAuth 2 providers, SAML metadata feeds, and web
-//! services that supply groups.
+//! services that supply groups. [`hooks`] asks a realm's hooks.
 //!
 //! No transaction waits for another server: the source is queried first, and [`woad_identity_sources`] writes the
 //! result afterwards. A [`SourceConnector`] holds the state that a node keeps for a source between requests.
@@ -11,6 +11,7 @@ mod connector;
 mod context;
 mod error;
 pub mod federation;
+pub mod hooks;
 mod key_generation;
 mod ldap;
 pub mod ldap_sync;

@@ -4,6 +4,7 @@
 use std::sync::OnceLock;
 
 use raft_store_core::{Freshness, StoreResponse, StoredRecord};
+use woad_identity::authentication::hook::HookAnswers;
 use woad_identity::clients::client::{self, GrantType, SecretUse};
 use woad_identity::realms::realm::Realms;
 use woad_identity::tokens::sender_constraint::{DpopError, DpopProof, ProofOfPossession};
@@ -35,6 +36,8 @@ pub struct ClientCall {
     pub form: Form,
     /// The `DPoP` proof, if the request has that header. It is consumed together with the credentials.
     pub dpop_proof: Option<Box<Result<DpopProof, DpopError>>>,
+    /// The answers that hooks have given to this request.
+    pub hook_answers: HookAnswers,
     pub(crate) rate_limit: ClientRateLimit,
     /// Set when the operation has authenticated the client by a secret.
     pub(crate) secret_use: OnceLock<SecretUse>,
@@ -102,6 +105,7 @@ impl ClientCall {
             credentials,
             form,
             dpop_proof: proof,
+            hook_answers: HookAnswers::default(),
             rate_limit: ClientRateLimit::default(),
             secret_use: OnceLock::new(),
         })

@@ -22,6 +22,7 @@ pub mod device_flow_limiter;
 mod dpop;
 mod drain_body;
 pub mod error;
+mod extension_metrics;
 pub mod form;
 pub mod forwarded;
 pub mod host;
@@ -67,7 +68,8 @@ mod testing;
 
 pub use bearer::{BearerCall, BearerError, ScimCall, TokenLocation, UserinfoCall, VerifiedBearer};
 pub use certificates::{
-    CertificateAuthError, ClientCertChain, ClientCertError, ClientCertValidator, ClientCertificates,
+    CertificateAuthError, ClientCertChain, ClientCertError, ClientCertValidator, ClientCertificates, IssuedProxy,
+    PendingCertificateKey, ProxyError, VerifiedProxy,
 };
 pub use client_authentication::{ClientCall, QueryCall, TokenCall};
 pub use client_keys::ClientKeyCache;
@@ -78,6 +80,7 @@ pub use device_flow_limiter::DeviceFlowLimiter;
 pub use error::{
     ErrorFormat, HttpRequestError, IamError, OAuthError, OAuthErrorCode, Problem, ScimError, ScimType, UnavailableError,
 };
+pub use extension_metrics::ExtensionMetrics;
 pub use form::Form;
 pub use forwarded::{ForwardedHeader, TrustedProxies};
 pub use incoming::{BodyError, IncomingRequest, Rejection};

@@ -5,6 +5,8 @@ use std::time::Duration;
 use http::{Method, StatusCode};
 use prometheus::{HistogramOpts, HistogramVec, IntCounter, IntCounterVec, IntGauge, Opts, Registry};
 
+use crate::extension_metrics::ExtensionMetrics;
+
 /// Latency buckets in seconds, ranging from a local read to a transaction that waited for an election.
 const BUCKETS: [f64; 12] = [0.000_25, 0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1.0, 5.0];
 
@@ -143,6 +145,8 @@ impl Drop for HashQueueGuard {
 /// Handles to the metrics. Cheap to clone.
 #[derive(Clone)]
 pub struct Metrics {
+    /// The metrics of sign-in rules and hooks.
+    pub extensions: ExtensionMetrics,
     requests: IntCounterVec,
     seconds: HistogramVec,
     tokens: IntCounterVec,
@@ -232,6 +236,7 @@ impl Metrics {
         registry.register(Box::new(sign_ins.clone()))?;
         registry.register(Box::new(certificate_sign_ins.clone()))?;
         Ok(Self {
+            extensions: ExtensionMetrics::register(registry)?,
             requests,
             seconds,
             tokens,

@@ -24,7 +24,7 @@ use woad_identity::transaction_step::{self, HandlerError};
 use woad_outgoing::OutgoingClient;
 use zeroize::Zeroizing;
 
-use crate::certificates::ClientCertificates;
+use crate::certificates::{ClientCertValidator, ClientCertificates};
 use crate::client_keys::ClientKeyCache;
 use crate::cluster_health::ClusterHealthProvider;
 use crate::context::RequestContext;
@@ -119,6 +119,8 @@ pub struct ServicesInner {
     pub device_flow: Arc<DeviceFlowLimiter>,
     /// The client certificate configuration. With `None`, no certificates are accepted.
     pub certificates: Option<Arc<ClientCertificates>>,
+    /// The validator of the proxy certificates that users store.
+    pub(crate) proxy_validator: Option<ClientCertValidator>,
     /// A cache of the keys that clients publish.
     pub client_keys: Arc<ClientKeyCache>,
     /// Sends requests to other servers. With `None`, no requests are sent.
@@ -171,6 +173,7 @@ impl Services {
             listings: Arc::default(),
             device_flow: Arc::default(),
             certificates: None,
+            proxy_validator: None,
             client_keys: Arc::new(ClientKeyCache::new(None, metrics.clone())),
             outgoing: None,
             has_mail_server: false,

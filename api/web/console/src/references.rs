@@ -24,6 +24,8 @@ fn format_referrers(lang: Lang, references: &[Reference]) -> String {
             ReferrerKind::Subscription => "referrer-subscription",
             ReferrerKind::Organisation => "referrer-organisation",
             ReferrerKind::CustomClaim => "referrer-custom-claim",
+            ReferrerKind::SignInRule => "referrer-sign-in-rule",
+            ReferrerKind::Hook => "referrer-hook",
             ReferrerKind::Vo => "referrer-vo",
             ReferrerKind::Client => "referrer-client",
             ReferrerKind::Role => "referrer-role",

@@ -8,6 +8,8 @@ use woad_enrolment::group_request::list_own;
 use woad_identity::access::ClientAccessDenial;
 use woad_identity::authentication::csrf;
 use woad_identity::authentication::session::LiveSession;
+use woad_identity::authentication::sign_in_rule::RuleOutcome;
+use woad_identity::authentication::signin::SignInFailure;
 use woad_identity::clients::client;
 use woad_identity::lifecycle::group_request::GroupRequestState;
 
@@ -28,6 +30,8 @@ pub(crate) struct AccessDeniedPage {
     request_links: Vec<(String, Safe<String>)>,
     /// A sentence for each such group that the user has already asked to join. These groups have no link.
     pending_notices: Vec<Safe<String>>,
+    /// The message of the sign-in rule that denies access.
+    rule_message: Option<String>,
     contacts: Option<Safe<String>>,
     /// The code that a device shows; `None` if the request came through the browser.
     user_code: Option<String>,
@@ -56,7 +60,20 @@ impl AccessDeniedPage {
         let (pending, others): (Vec<String>, Vec<String>) =
             client::access_group_names(read, realm, &denial.client.row)?
                 .into_iter()
+                .filter(|_| denial.rule.is_none())
                 .partition(|group| requests.iter().any(|request| request.group_name == *group));
+        if denial.rule.is_some() {
+            let (services, ip) = (&page_request.services, page_request.call.context.client_ip());
+            services.metrics.extensions.record_rule_denial(realm.as_str());
+            services.rejections.record_sign_in(
+                realm,
+                Some(session.user().key.1),
+                SignInFailure::DeniedByRule,
+                Some(denial.client.key.1.clone()),
+                ip,
+            );
+        }
+        let rule = denial.rule.as_ref().filter(|rule| rule.outcome == RuleOutcome::Denied && !rule.message.is_empty());
         let contacts = denial.client.row.contacts.join(", ");
         Ok(Self {
             layout: page_request.layout(read)?,
@@ -73,6 +90,7 @@ impl AccessDeniedPage {
                 .iter()
                 .map(|group| message_with_text(lang, "access-denied-pending", "group", group))
                 .collect(),
+            rule_message: rule.map(|rule| rule.message.clone()),
             contacts: (!contacts.is_empty())
                 .then(|| message_with_text(lang, "consent-contacts", "contacts", &contacts)),
             user_code: user_code.map(str::to_owned),

@@ -36,7 +36,7 @@ pub struct PermissionLine {
 
 /// The scopes that disclose user data to a client, with the messages that name the data, in display order. A scope may
 /// be followed by a path.
-const DISCLOSING_SCOPES: [(&str, &str); 12] = [
+const DISCLOSING_SCOPES: [(&str, &str); 13] = [
     ("profile", "learns-name"),
     ("profile", "learns-profile"),
     ("email", "learns-email"),
@@ -47,6 +47,7 @@ const DISCLOSING_SCOPES: [(&str, &str); 12] = [
     ("entitlements", GROUPS_MESSAGE),
     ("eduperson_entitlement", GROUPS_MESSAGE),
     ("eduperson_scoped_affiliation", "learns-affiliation"),
+    ("schac_home_organization", "learns-affiliation"),
     ("eduperson_assurance", "learns-assurance"),
     ("ssh-keys", "learns-ssh-keys"),
 ];

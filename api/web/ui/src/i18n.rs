@@ -61,6 +61,7 @@ macro_rules! message_files {
             include_str!(concat!("../messages/", $language, "/voms.ftl")),
             include_str!(concat!("../messages/", $language, "/authorization.ftl")),
             include_str!(concat!("../messages/", $language, "/token_preview.ftl")),
+            include_str!(concat!("../messages/", $language, "/extensions.ftl")),
             include_str!(concat!("../messages/", $language, "/error.ftl")),
             include_str!(concat!("../messages/", $language, "/timestamp.ftl")),
         ]

@@ -33,7 +33,8 @@ pub async fn require_session(request: &PageRequest) -> Result<Result<LiveSession
     let (session, needs_step_up) = request
         .view(Freshness::Linearizable, |view| {
             let session = request.session(view)?;
-            let needs_step_up = session.as_ref().map_or(Ok(false), |session| access::needs_step_up(view, session))?;
+            let own = session.as_ref().filter(|session| session.user_view_end().is_none());
+            let needs_step_up = own.map_or(Ok(false), |session| access::needs_step_up(view, session))?;
             Ok((session, needs_step_up))
         })
         .await?;

@@ -186,6 +186,8 @@ pub struct Menu {
     pub groups: Vec<MenuGroup>,
     /// Whether the user can search for users, groups and clients.
     pub can_search: bool,
+    /// The end of the view, if an administrator is viewing the pages of this user.
+    pub user_view_end: Option<String>,
 }
 
 impl Menu {
@@ -210,7 +212,8 @@ impl Menu {
         let has_aup = aup::get(read, realm)?.is_some();
         let shows_cluster = realm::get(read, realm)?.is_some_and(|stored| stored.row.cluster_health);
         let is_visible = |section: &MenuSection| match section {
-            MenuSection::Aup => has_aup,
+            MenuSection::Aup => has_aup && session.user_view_end().is_none(),
+            _ if session.user_view_end().is_some() => section.permissions().is_empty(),
             MenuSection::Cluster if !shows_cluster => false,
             _ => section.permissions().is_empty() || section.permissions().iter().any(is_granted),
         };
@@ -244,6 +247,7 @@ impl Menu {
             csrf: csrf::issue_token(read, realm, session.hash())?,
             groups,
             can_search: [MenuSection::Users, MenuSection::Applications].iter().any(is_visible),
+            user_view_end: session.user_view_end().map(|end| crate::time_format::format_date_time(lang, end.0).text),
         })
     }
 

@@ -26,7 +26,7 @@ pub(crate) fn add_counts(
     let totals = request.services.listings.totals(&request.call.realm.key).unwrap_or_default();
     add(MenuSection::Requests, Some(("info", "menu-pending")), &|| {
         let counts = PendingCounts::count(view, &request.call.realm, caller)?;
-        Ok(counts.registrations + counts.group_requests + counts.claims + counts.deletions)
+        Ok(counts.registrations + counts.group_requests + counts.claims + counts.deletions + counts.certificates)
     })?;
     add(MenuSection::Webhooks, Some(("bad", "menu-failing")), &|| count_failing_subscriptions(view, request, caller))?;
     // Group managers may search for users, but not read all of them.

@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, Freshness, Read, StoreError, Tx, TxDecision, V
 use woad_http::page::{ErrorPage, PageCall, PageErrorKind};
 use woad_http::{Services, UnavailableError, cookie};
 use woad_identity::authentication::csrf;
-use woad_identity::authentication::session::{self, LiveSession};
+use woad_identity::authentication::session::{self, LiveSession, user_view};
 use woad_identity::opaque_token::{OpaqueToken, TokenHash};
 
 use crate::error::PageError;
@@ -120,13 +120,17 @@ impl PageRequest {
         Ok(PageLayout { outcome: self.notice.clone(), ..PageLayout::for_request(read, &self.call, self.lang)? })
     }
 
-    /// Returns the session that the browser presents, if it is valid in this view.
+    /// Returns the session that the browser presents, if it is valid in this view. On a page that is shown as another
+    /// user, returns the read-only stand-in for that user's session.
     ///
     /// # Errors
     /// When storage fails.
     pub fn session(&self, read: &impl Read) -> Result<Option<LiveSession>, AbortError> {
         let Some(hash) = &self.call.session else { return Ok(None) };
-        Ok(session::validate(read, &self.call.realm.key, hash)?.ok())
+        match session::validate(read, &self.call.realm.key, hash)?.ok() {
+            Some(own) if self.call.is_user_view => Ok(user_view::resolve(read, &own)?.or(Some(own))),
+            session => Ok(session),
+        }
     }
 
     /// Returns the session that a logout terminates. Users can sign out even while they are blocked, or their identity

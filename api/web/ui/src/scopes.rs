@@ -180,7 +180,7 @@ fn find_message(scope: &str) -> ScopeMessage<'_> {
         "address" => "scope-address",
         "phone" => "scope-phone",
         "offline_access" => "scope-offline-access",
-        "eduperson_scoped_affiliation" => "scope-affiliation",
+        "eduperson_scoped_affiliation" | "schac_home_organization" => "scope-affiliation",
         "eduperson_entitlement" | "entitlements" => "scope-entitlements",
         "eduperson_assurance" => "scope-assurance",
         "ssh-keys" => "scope-ssh-keys",

@@ -121,7 +121,7 @@ pub(crate) async fn run(operator: &OperatorContext, args: ImportArgs) -> Result<
     let realm = operator.admin.call_with_retries(|| ApiCall::new(&realm::SHOW, &[&options.realm])).await?;
     let now_ms = jiff::Timestamp::now().as_millisecond().unsigned_abs();
     let mut plan = match &source {
-        ImportCommand::Indigo(args) => indigo::build_plan(&args.source, now_ms)?,
+        ImportCommand::Indigo(args) => indigo::build_plan(&args.source, &options.realm, now_ms)?,
         ImportCommand::Voms(args) => {
             voms::build_plan(&args.source, &load_voms_user_ids(operator, &options.realm).await?, now_ms)?
         }

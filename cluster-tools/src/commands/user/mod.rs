@@ -1,6 +1,7 @@
 //! `woadctl user`: creates, updates, suspends and deletes users, and dispatches the other user commands.
 
 mod administrator;
+mod certificate_request;
 mod conflict;
 mod data_export;
 mod deletion_request;
@@ -62,6 +63,9 @@ pub(crate) enum UserCommand {
     /// Delete a user. The user name is released and all tokens are revoked immediately; related data is removed in the
     /// background.
     Delete(DeleteUserArgs),
+    /// Decide users' requests to link a certificate.
+    #[command(subcommand)]
+    CertificateRequest(certificate_request::CertificateRequestCommand),
     /// Decide users' requests to delete their own account.
     #[command(subcommand)]
     DeletionRequest(deletion_request::DeletionRequestCommand),
@@ -275,6 +279,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: UserCommand) -> Res
         UserCommand::List(args) => return list::run(operator, &args).await,
         UserCommand::Update(args) => return update(operator, &args).await,
         UserCommand::Delete(args) => return delete(operator, &args).await,
+        UserCommand::CertificateRequest(command) => return certificate_request::run(operator, command).await,
         UserCommand::DeletionRequest(command) => return deletion_request::run(operator, command).await,
         UserCommand::Erase(args) => return erasure::erase(operator, &args).await,
         UserCommand::Erasure(ErasureCommand::List(args)) | UserCommand::Erased(args) => {

@@ -190,7 +190,7 @@ fn add_owners(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
     }
 }
 
-pub(super) fn add_to_plan(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
+pub(super) fn add_to_plan(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, realm: &str) {
     let index_by_owner = |table| database.dump.index_by(table, "owner_id");
     let lists = ClientLists {
         redirect_uris: index_by_owner("client_redirect_uri"),
@@ -224,10 +224,12 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) 
         let default_secret = if are_hashed { sha256_base64(DEFAULT_CLIENT.1) } else { DEFAULT_CLIENT.1.to_owned() };
         let has_default_secret = id == DEFAULT_CLIENT.0 && row.text("client_secret") == default_secret;
         if has_default_secret {
+            let commands =
+                format!("woadctl client rotate-secret {realm} {id} --yes && woadctl client resume {realm} {id}");
             plan.report_row(
                 RowVerdict::Urgent,
                 row_ref,
-                "is disabled and has no secret: it still had the publicly known default secret",
+                format!("is disabled, and its publicly known default secret was dropped: {commands}"),
             );
         }
         let is_federated = federated.find_first(row_id).is_some();

@@ -94,7 +94,7 @@ fn group_key(group: DumpRow<'_>) -> String {
 ///
 /// # Errors
 /// When a file cannot be read, the dump is not from INDIGO IAM, or the password for second factors is missing or wrong.
-pub(crate) fn build_plan(args: &ImportIndigoArgs, now_ms: u64) -> Result<ImportPlan, CliError> {
+pub(crate) fn build_plan(args: &ImportIndigoArgs, realm_id: &str, now_ms: u64) -> Result<ImportPlan, CliError> {
     let mut plan = ImportPlan::default();
     secrets::add_signing_keys(&mut plan, args.keystore.as_deref(), &args.signs)?;
     let dump = &args.dump.read(&SCHEMA)?;
@@ -110,7 +110,7 @@ pub(crate) fn build_plan(args: &ImportIndigoArgs, now_ms: u64) -> Result<ImportP
     groups::add_to_plan(&mut plan, &database);
     policies::add_to_plan(&mut plan, &database);
     users::add_to_plan(&mut plan, &database, &seeds);
-    clients::add_to_plan(&mut plan, &database);
+    clients::add_to_plan(&mut plan, &database, realm_id);
     redirect_uris::replace_wildcards(&mut plan, &args.redirect_uri)?;
     grants::add_to_plan(&mut plan, &database);
     SCHEMA.inventory.report_omissions(&mut plan, dump);

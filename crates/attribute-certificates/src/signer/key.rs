@@ -69,6 +69,10 @@ impl SigningKey {
         Ok(Zeroizing::new(der.as_ref().to_vec()))
     }
 
+    pub(crate) fn to_pkcs1(&self) -> Result<Zeroizing<Vec<u8>>, SigningKeyError> {
+        extract_pkcs1(&self.to_pkcs8()?).ok().flatten().map(|key| Zeroizing::new(key.to_vec())).ok_or(SigningKeyError)
+    }
+
     /// Returns the public key, as an `RSAPublicKey` in DER.
     pub(crate) fn public_key(&self) -> &[u8] {
         self.0.public_key().as_ref()

@@ -199,6 +199,13 @@ pub const PRESETS: &[SourcePreset] = &[
         CLIENT_PROMPTS,
         &[(ISSUER, "https://cilogon.org"), (SCOPES, "openid profile email org.cilogon.userinfo")],
     ),
+    preset(
+        "rcauth",
+        "RCauth",
+        Oidc,
+        ISSUER_AND_CLIENT_PROMPTS,
+        &[(SCOPES, "openid profile email edu.uiuc.ncsa.myproxy.getcert"), (CLIENT_AUTH, "post"), (CALLBACK, "rcauth")],
+    ),
     preset("oidc", "OpenID Connect", Oidc, ISSUER_AND_CLIENT_PROMPTS, &[]),
     preset("openid-federation", "OpenID Federation", Oidc, &[ISSUER, TRUST_ANCHORS], &[(CLIENT_AUTH, "federation")]),
     preset(
@@ -222,6 +229,7 @@ pub const PRESETS: &[SourcePreset] = &[
             (TRUST_ADDRESSES, "true"),
             (SECOND_FACTOR, REFEDS_MFA),
             (ASSURANCE_FROM, "eduPersonAssurance"),
+            (HOME_ORGANIZATION_FROM, "schacHomeOrganization"),
         ],
     ),
     preset(
@@ -235,6 +243,7 @@ pub const PRESETS: &[SourcePreset] = &[
             (PROFILE, SAML_PROFILE),
             (SECOND_FACTOR, REFEDS_MFA),
             (ASSURANCE_FROM, "eduPersonAssurance"),
+            (HOME_ORGANIZATION_FROM, "schacHomeOrganization"),
         ],
     ),
     preset("scim", "SCIM", Scim, &[], &[(SCIM, "true")]),

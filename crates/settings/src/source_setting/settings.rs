@@ -96,8 +96,8 @@ settings! {
     SCOPES "scopes" OAUTH Words, "openid profile email";
     /// The signature algorithms accepted for the provider's ID tokens.
     ALGORITHMS "algorithms" OPENID Words, "RS256 ES256";
-    /// The redirect URI to use: the source's own, or that of INDIGO IAM with or without the iss parameter.
-    CALLBACK "callback" OAUTH Choice(&["own", "indigo", "indigo-without-iss"]), "own";
+    /// The redirect URI: the source's own, INDIGO IAM's with or without the iss parameter, or that for an online CA.
+    CALLBACK "callback" OAUTH Choice(&["own", "indigo", "indigo-without-iss", "rcauth"]), "own";
     /// Whether the provider sends its authorization response as a form post.
     FORM_POST "form_post" OPENID Switch, "false";
     /// The authorization endpoint; if empty, all endpoints are discovered.
@@ -204,6 +204,8 @@ settings! {
     ATTRIBUTES "attributes" QUERYABLE Lines, "";
     /// The attribute or claim that holds a user's identity assurance; if empty, none is read.
     ASSURANCE_FROM "assurance_from" PROVIDER Text, "";
+    /// The attribute or claim that holds the domain name of a user's home organisation; if empty, none is read.
+    HOME_ORGANIZATION_FROM "home_organization_from" PROVIDER Text, "";
     /// Whether email addresses from this source count as verified; in a SAML federation, those in the sender's scopes.
     TRUST_ADDRESSES "trust_addresses" QUERYABLE Switch, "false";
     /// The domains, besides its scopes, in which an identity provider of a federation may assert email addresses.

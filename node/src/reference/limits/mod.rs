@@ -1,7 +1,9 @@
 //! The page of all constant limits, collected from the components that define them.
 
+mod certificates;
 mod client_keys;
 mod custom_claims;
+mod extensions;
 mod grants;
 mod messages;
 mod monitoring;
@@ -26,6 +28,8 @@ fn list_sections() -> Vec<(&'static str, Vec<LimitRow>)> {
         ("Grants and client registration", grants::list_limits()),
         ("Client assertions and keys", client_keys::list_limits()),
         ("Custom claims", custom_claims::list_limits()),
+        ("Sign-in rules and hooks", extensions::list_limits()),
+        ("Certificate link requests and stored proxies", certificates::list_limits()),
         ("Emails and webhooks", messages::list_limits()),
         ("Consistency checks and the audit log", monitoring::list_limits()),
         ("HTTP", table_rows(woad_http::limits::REFERENCE_TABLE)),

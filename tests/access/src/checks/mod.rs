@@ -1,6 +1,7 @@
 //! The rules that must hold after each step, and those that a step of their own checks once per sequence.
 
 mod admission;
+mod barrier;
 mod client_authentication;
 mod copy;
 mod escalation;
@@ -13,6 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use raft_store_core::memory::MemoryStore;
 
 pub(crate) use admission::{check_admissions, check_blocked};
+pub(crate) use barrier::{Barrier, check_barrier};
 pub(crate) use client_authentication::{check_fapi, check_workload_binding};
 pub(crate) use copy::check_copy;
 pub(crate) use escalation::check_other_write;

@@ -7,6 +7,7 @@
 mod app_roles;
 mod backup;
 mod call;
+mod certificates;
 mod client_credentials;
 mod client_documents;
 mod clients;
@@ -14,6 +15,7 @@ mod clock;
 mod credentials;
 mod custom_claims;
 mod enrolment;
+mod extensions;
 mod groups;
 mod maintenance;
 mod policies;
@@ -21,6 +23,7 @@ mod settings;
 mod sources;
 mod tokens;
 mod upstream;
+mod user_view;
 mod users;
 
 pub(crate) use call::Call;
@@ -31,6 +34,8 @@ use crate::world::World;
 
 pub(crate) const AREAS: &[&[Operation]] = &[
     users::OPERATIONS,
+    user_view::OPERATIONS,
+    certificates::OPERATIONS,
     credentials::OPERATIONS,
     groups::OPERATIONS,
     app_roles::OPERATIONS,
@@ -38,6 +43,7 @@ pub(crate) const AREAS: &[&[Operation]] = &[
     client_documents::OPERATIONS,
     client_credentials::OPERATIONS,
     custom_claims::OPERATIONS,
+    extensions::OPERATIONS,
     policies::OPERATIONS,
     tokens::OPERATIONS,
     enrolment::OPERATIONS,

@@ -1,5 +1,6 @@
 //! An application behind a reverse proxy that uses forward authentication.
 
+use woad_identity::authentication::hook::HookAnswers;
 use woad_identity::protocols::forward_auth::{self, ProtectedOrigin};
 
 use super::{Secret, SecretKind, Stage, TokenContent, World};
@@ -20,8 +21,9 @@ impl World {
         let parameters: Vec<_> = url::form_urlencoded::parse(query.as_bytes()).into_owned().collect();
         let code = self.request_code(session, &parameters)?;
         self.journal.admit(Stage::Authorization, session);
-        let signed_in =
-            self.transact(|tx, realm| forward_auth::redeem_code(tx, realm, &code, &[verifier.reveal()], nonce))?;
+        let signed_in = self.transact(|tx, realm| {
+            forward_auth::redeem_code(tx, realm, &code, &[verifier.reveal()], nonce, &HookAnswers::default())
+        })?;
         let cookie = session.derive(SecretKind::ProxyCookie, client, &signed_in.cookie);
         let cookie = self.wallet.add(Secret { grant: session.text.clone(), ..cookie });
         self.check_at_proxy(&cookie)

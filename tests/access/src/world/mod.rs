@@ -99,7 +99,10 @@ impl World {
             client_name: Some(PORTAL.into()),
             grant_types: Some(grants.map(str::to_owned).collect()),
             redirect_uris: Some(vec![REDIRECT_URI.into()]),
-            scope: Some(format!("openid offline_access iam:self.write {}", SCOPES.map(|(scope, _)| scope).join(" "))),
+            scope: Some(format!(
+                "openid offline_access iam:self.write proxy:generate {}",
+                SCOPES.map(|(scope, _)| scope).join(" ")
+            )),
             allow_introspection: Some(true),
             ..ClientPatch::default()
         };

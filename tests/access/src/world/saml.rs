@@ -1,6 +1,7 @@
 //! Sign-in to a SAML application.
 
 use woad_identity::ClientId;
+use woad_identity::authentication::hook::HookAnswers;
 use woad_identity::clients::client::{self, ClientPatch, NewClient};
 use woad_identity::protocols::saml_idp::{self, PendingSamlRequest};
 use woad_test_realm::{client_secret, vo};
@@ -36,8 +37,9 @@ impl World {
         let (_, state) = parameters.iter().find(|(name, _)| name == "state").unwrap();
         let pending = copy.read(|view| PendingSamlRequest::from_state(view, &vo(), state)).unwrap();
         let code = copy.request_code(session, &parameters)?;
-        let assertion =
-            copy.commit(|tx, realm| saml_idp::redeem_code_for_assertion(tx, realm, &pending, &code, &live))?;
+        let assertion = copy.commit(|tx, realm| {
+            saml_idp::redeem_code_for_assertion(tx, realm, &pending, &code, &live, &HookAnswers::default())
+        })?;
         require(assertion, "such code")?.map_err(rejected)?;
         self.journal.admit(Stage::Authorization, session);
         Ok(())

@@ -248,6 +248,18 @@ email_kinds! {
     DeletionApproved "deletion-approved" { "user": "mira" },
     /// A request to delete an account was rejected.
     DeletionRejected "deletion-rejected" { "user": "mira", "reason": "Please hand over your datasets first." },
+    /// An administrator started to view a user's own pages.
+    AccountViewed "account-viewed" { "user": "mira", "time": "2027-03-16 09:28 UTC", "help?": "help@example.org" },
+    /// A certificate was linked to an account or unlinked, if the realm has certificate emails on.
+    CertificateChanged "certificate-changed" {
+        "user": "mira",
+        "linked": true,
+        "link": "https://iam.example.org/account/certificates",
+    },
+    /// A user requested to link a certificate; sent to administrators.
+    CertificateRequested "certificate-requested" { "link": "https://iam.example.org/requests/certificates" },
+    /// A request to link a certificate was approved or, if there is a reason, rejected.
+    CertificateRequestDecided "certificate-decided" { "label": "Transfer robot", "reason?": "This certificate belongs to another group." },
     /// A client has not been used for a long time and will be suspended; sent to its owners and contacts.
     ClientUnused "client-unused" { "client": "Data portal", "id": "data-portal", "days": 200, "until": "2028-01-14" },
     /// An unused client was suspended; sent to its owners and contacts.

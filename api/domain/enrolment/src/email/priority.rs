@@ -27,6 +27,8 @@ impl EmailKind {
             | Self::DeletionRequested
             | Self::DeletionApproved
             | Self::DeletionRejected
+            | Self::CertificateRequested
+            | Self::CertificateRequestDecided
             | Self::Invitation
             | Self::InvitationClaimed
             | Self::InvitationApproved
@@ -36,6 +38,8 @@ impl EmailKind {
             Self::PasswordChanged
             | Self::FactorsChanged
             | Self::NewBrowser
+            | Self::AccountViewed
+            | Self::CertificateChanged
             | Self::AccountSuspended
             | Self::AccountResumed
             | Self::AccountTypeChanged

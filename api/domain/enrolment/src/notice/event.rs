@@ -22,6 +22,10 @@ pub(super) enum NoticeEvent {
     NewBrowser { id: UserId, session: Option<SessionId>, time_ms: u64, ip: Option<IpAddr> },
     /// An account was converted to a service account, or back to a user account.
     ServiceAccount(UserId),
+    /// An administrator started to view a user's own pages.
+    Viewed { id: UserId, time_ms: u64 },
+    /// A certificate was linked to a user's account, or unlinked.
+    CertificateChanged { id: UserId, is_linked: bool },
     /// A client was suspended or resumed.
     ClientStatusChanged { id: ClientId, active: bool },
 }
@@ -100,6 +104,12 @@ impl NoticeEvent {
             "session.start" if changes.get("new_browser").is_some() => {
                 let session = changes.get("session").and_then(Value::as_str).and_then(SessionId::parse);
                 Some(Self::NewBrowser { id: user_id()?, session, time_ms: event.timestamp.0, ip })
+            }
+            "user.view_start" => Some(Self::Viewed { id: user_id()?, time_ms: event.timestamp.0 }),
+            name @ ("user.link_identity" | "user.unlink_identity")
+                if has_kind("certificate") && changes.get("existing").is_none() =>
+            {
+                Some(Self::CertificateChanged { id: user_id()?, is_linked: name == "user.link_identity" })
             }
             "user.suspend" => Some(Self::UserStatusChanged { id: user_id()?, active: false }),
             "user.restore" => Some(Self::UserStatusChanged { id: user_id()?, active: true }),

@@ -35,10 +35,13 @@ pub(super) fn send(
 ) -> Result<Result<(), OutboxError>, AbortError> {
     let (notice, recipients) = match event {
         NoticeEvent::ClientStatusChanged { id, active } => build_client_notice(tx, realm, id, *active)?,
+        NoticeEvent::CertificateChanged { .. } if !realm.row.certificate_emails => return Ok(Ok(())),
         NoticeEvent::UserStatusChanged { id, .. }
         | NoticeEvent::PasswordChanged(id)
         | NoticeEvent::FactorsChanged(id, _)
         | NoticeEvent::NewBrowser { id, .. }
+        | NoticeEvent::Viewed { id, .. }
+        | NoticeEvent::CertificateChanged { id, .. }
         | NoticeEvent::ServiceAccount(id) => {
             let Some(account) = unchecked::user::get(tx, &realm.key, *id)? else { return Ok(Ok(())) };
             (
@@ -99,6 +102,13 @@ fn build_user_notice(
                 "link": link_to("/account/security"),
             });
             (EmailKind::NewBrowser, values, "browser")
+        }
+        NoticeEvent::Viewed { time_ms, .. } => {
+            (EmailKind::AccountViewed, json!({ "user": user, "time": format_time(*time_ms), "help": help }), "viewed")
+        }
+        NoticeEvent::CertificateChanged { is_linked, .. } => {
+            let values = json!({ "user": user, "linked": is_linked, "link": link_to("/account/certificates") });
+            (EmailKind::CertificateChanged, values, if *is_linked { "linked" } else { "unlinked" })
         }
         NoticeEvent::ServiceAccount(_) => {
             let is_service_account = account.row.service_account;

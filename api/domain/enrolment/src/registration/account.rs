@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use raft_store_core::{AbortError, DAY_SECS, Read as _, StoredRecord, Tx};
+use woad_identity::authentication::hook;
 use woad_identity::lifecycle::aup;
 use woad_identity::lifecycle::registration::RegistrationRequest;
 use woad_identity::realms::realm::Realms;
@@ -95,6 +96,9 @@ pub(super) fn create_account(
         // A group that has since been deleted is skipped.
         let _ = group::add_member(tx, &realm.key, id, group, None, Provenance::Administrator, &actor)?;
     }
+    let attributes = row.hook_attributes.iter().map(|(name, value)| (name.clone(), Some(value.clone()))).collect();
+    // The attributes were validated in the hook's response, and a new user has room for them.
+    let _ = hook::store_attributes(tx, realm, id, &attributes)?;
     let days = u64::from(realm.row.membership_days);
     if days != 0 {
         let end_time = add_duration(tx.now(), Duration::from_secs(days * DAY_SECS)).0;

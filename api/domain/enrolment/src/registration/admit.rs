@@ -9,7 +9,7 @@ use super::account::{self, CreateAccountError};
 use super::decide::mark_approved;
 use super::form::{NewRegistration, SubmitRegistrationError};
 use super::notifications::{create_password_link, signs_in_at_provider};
-use super::{fail, save_request};
+use super::{fail, hooks, save_request};
 use crate::email::LinkRandomness;
 
 /// An error from creating an invitee's account.
@@ -59,6 +59,9 @@ pub(crate) fn admit(
         Ok(row) => RegistrationRequest { created_ms: tx.now().0, email_verified: true, ..row },
         Err(error) => return fail(error.into()),
     };
+    if let Some(query) = hooks::find_pending(tx, realm, &row, &new.hook_answers)? {
+        return fail(SubmitRegistrationError::HooksPending(query).into());
+    }
     let user = match account::create_account(tx, realm, &row, caller)? {
         Ok(user) => user,
         Err(error) => return fail(error.into()),

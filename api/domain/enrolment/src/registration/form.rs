@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use raft_store_core::{AbortError, Read, StoredRecord};
+use woad_identity::authentication::hook::{HookAnswers, HookQuery};
 use woad_identity::events::outbox::OutboxError;
 use woad_identity::lifecycle::invitation;
 use woad_identity::lifecycle::registration::{ProfileFieldValue, RegistrationRequest};
@@ -47,6 +48,8 @@ pub struct NewRegistration {
     pub language: String,
     /// The invitation that the applicant is responding to. Its groups replace `group`.
     pub invitation: Option<InvitationId>,
+    /// The answers that the realm's registration hooks have given.
+    pub hook_answers: HookAnswers,
 }
 
 /// An error from submitting a registration request. None of the variants reveals whether a member exists.
@@ -70,6 +73,9 @@ pub enum SubmitRegistrationError {
     /// Anonymous callers have caused too many emails to this address, or from this network.
     #[error("too many registration requests from your network or with this email address: try again in an hour")]
     RateLimited,
+    /// These hooks must be asked before the request is repeated.
+    #[error(transparent)]
+    HooksPending(Box<HookQuery>),
     /// No email can be queued at the moment.
     #[error("no email can be sent at the moment: try again later")]
     Outbox(OutboxError),
@@ -84,6 +90,7 @@ impl ClassifiedError for SubmitRegistrationError {
             Self::GroupNotOffered => (ErrorClass::Unprocessable, "no-such-group"),
             Self::InvitationNotFound => (ErrorClass::Unprocessable, "no-such-invitation"),
             Self::RateLimited => (ErrorClass::Unavailable, "too-many"),
+            Self::HooksPending(_) => (ErrorClass::Unavailable, "hook-failed"),
             Self::Outbox(_) => (ErrorClass::Unavailable, "outbox-full"),
         }
     }
@@ -133,6 +140,12 @@ impl NewRegistration {
                 groups: groups.iter().map(|group| group.0.to_vec()).collect(),
                 invitation: self.invitation.map(|invitation| invitation.0.to_vec()).unwrap_or_default(),
                 account: account.0.to_vec(),
+                hook_attributes: self
+                    .hook_answers
+                    .to_attributes()
+                    .into_iter()
+                    .filter_map(|(name, value)| Some((name, value?)))
+                    .collect(),
                 ..RegistrationRequest::default()
             };
             for (field, value) in [("name.givenName", &row.given_name), ("name.familyName", &row.family_name)] {

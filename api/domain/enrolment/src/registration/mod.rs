@@ -18,6 +18,7 @@ mod duplicates;
 mod existing_member;
 mod find;
 mod form;
+mod hooks;
 mod import;
 mod list;
 mod merge;

@@ -12,7 +12,7 @@ use super::existing_member::find_conflicting_member;
 use super::form::{NewRegistration, SubmitRegistrationError};
 use super::notifications::{notify_existing_member, send_confirmation};
 use super::permissions::can_decide_any;
-use super::{fail, save_request};
+use super::{fail, hooks, save_request};
 use crate::email::{LinkRandomness, try_acquire_email_quota};
 
 /// Accepts a registration request and emails the owner of the address to confirm it. `user_id` is the ID that the
@@ -21,7 +21,7 @@ use crate::email::{LinkRandomness, try_acquire_email_quota};
 /// If the address belongs to a member, the email tells them so and nothing is stored. The response is the same.
 ///
 /// # Errors
-/// Inner error: see [`SubmitRegistrationError`]; nothing is written in that case.
+/// Inner error: see [`SubmitRegistrationError`]; nothing is written in that case, except the quota before hooks.
 pub fn submit(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -40,8 +40,12 @@ pub fn submit(
         Ok(row) => row,
         Err(error) => return fail(error),
     };
-    if !trusted && !try_acquire_email_quota(tx, &realm.key, &row.email, caller.ip())? {
+    // A request with answers has already used its quota, which also limits how often hooks are asked.
+    if !trusted && new.hook_answers.is_empty() && !try_acquire_email_quota(tx, &realm.key, &row.email, caller.ip())? {
         return fail(SubmitRegistrationError::RateLimited);
+    }
+    if let Some(query) = hooks::find_pending(tx, realm, &row, &new.hook_answers)? {
+        return Ok(TxDecision::Commit(Err(SubmitRegistrationError::HooksPending(query))));
     }
     let now = tx.now().0;
     let row =

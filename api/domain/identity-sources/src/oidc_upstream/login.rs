@@ -2,6 +2,7 @@
 
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Timestamp, Tx, TxDecision};
 use serde_json::json;
+use woad_identity::authentication::hook::{self, HookAnswers, HookQuery};
 use woad_identity::authentication::session::{self, UpstreamEvidence};
 use woad_identity::authentication::signin::{self, NewSession, ProviderSignIn, SignInProgress};
 use woad_identity::realms::realm::{Realm, Realms, RegistrationMode};
@@ -75,6 +76,32 @@ pub fn has_account(
         match_account(read, source, user, Some(account))?,
         Ok(AccountMatch::Managed(_) | AccountMatch::Linked(_))
     ))
+}
+
+/// Finds the registration hooks to ask, if storing an authenticated user would create an account.
+///
+/// # Errors
+/// When storage fails.
+pub fn find_registration_hooks(
+    read: &impl Read,
+    source: &SourceConfig,
+    user: &MappedUser,
+    account: &LinkedIdentity,
+) -> Result<Option<Box<HookQuery>>, AbortError> {
+    let realm = woad_identity::realms::realm::get(read, &source.realm)?;
+    let Some(realm) = realm.filter(|realm| realm.row.extension_use().registration_hooks) else { return Ok(None) };
+    if !matches!(match_account(read, source, user, Some(account))?, Ok(AccountMatch::NotFound)) {
+        return Ok(None);
+    }
+    hook::find_for_registration(read, &realm, &account.subject, &HookAnswers::default(), || {
+        let (name, email) = user.name_and_email();
+        serde_json::json!({
+            "method": "provider",
+            "user": { "username": user.login, "name": name, "email": email },
+            "email_verified": user.verified_email().is_some(),
+            "provider": { "issuer": account.issuer, "subject": account.subject },
+        })
+    })
 }
 
 /// Records for the source's warnings that a user got no account, because another user has their email address.

@@ -33,6 +33,8 @@ fn callback_path(source: &SourceConfig) -> String {
         crate::saml_sp::ACS_PATH.to_owned()
     } else if source.text(source_setting::CALLBACK) == "own" {
         format!("/login/with/{}/back", source.id)
+    } else if source.text(source_setting::CALLBACK) == "rcauth" {
+        "/rcauth/cb".to_owned()
     } else {
         INDIGO_CALLBACK_PATH.to_owned()
     }

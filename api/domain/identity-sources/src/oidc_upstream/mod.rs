@@ -16,8 +16,8 @@ mod unlinked_identity;
 
 pub use id_token::{UpstreamAuthentication, UpstreamIdTokenError, UpstreamIdentity, verify_id_token, verify_userinfo};
 pub use login::{
-    LoginDecision, MissingGroupsCause, complete_login, decide_login, has_account, record_email_conflict,
-    record_missing_groups,
+    LoginDecision, MissingGroupsCause, complete_login, decide_login, find_registration_hooks, has_account,
+    record_email_conflict, record_missing_groups,
 };
 pub use login_state::{CallbackError, CallbackParams, INDIGO_CALLBACK_PATH, UpstreamLoginState, redirect_uri};
 pub use logout::build_logout_url;

@@ -37,6 +37,8 @@ pub(super) enum CallerCredential {
     Operator,
     /// A browser session.
     Session(RealmId, TokenHash),
+    /// An administrator's session, while it views a user's pages. It can only read.
+    UserView(RealmId, TokenHash),
     /// An access token.
     Token(RealmId, Arc<VerifiedToken>),
     /// A key for an identity source's SCIM endpoint.
@@ -110,12 +112,9 @@ impl Caller {
     #[must_use]
     pub fn session(session: &LiveSession, ip: Option<IpAddr>, request_id: impl Into<String>) -> Self {
         let (realm, user) = &session.user().key;
-        Self::new(
-            Principal::User(user.to_string()),
-            CallerCredential::Session(realm.clone(), *session.hash()),
-            ip,
-            request_id,
-        )
+        let credential =
+            if session.user_view_end().is_some() { CallerCredential::UserView } else { CallerCredential::Session };
+        Self::new(Principal::User(user.to_string()), credential(realm.clone(), *session.hash()), ip, request_id)
     }
 
     /// Creates a caller for the user of an access token or, if the token has no user, for its client.
@@ -190,6 +189,9 @@ impl Caller {
     /// approve a registration request need not be allowed to create accounts otherwise. The audit log still names the
     /// original caller.
     pub(crate) fn elevated(&self) -> Self {
+        if matches!(self.credential, CallerCredential::UserView(..)) {
+            return self.clone();
+        }
         Self { credential: CallerCredential::Operator, ..self.clone() }
     }
 
@@ -225,7 +227,10 @@ impl Caller {
         match (&self.principal, &self.credential) {
             (
                 Principal::User(id),
-                CallerCredential::Session(..) | CallerCredential::Token(..) | CallerCredential::Inviter(_),
+                CallerCredential::Session(..)
+                | CallerCredential::UserView(..)
+                | CallerCredential::Token(..)
+                | CallerCredential::Inviter(_),
             ) => UserId::parse(id).ok(),
             _ => None,
         }
@@ -236,6 +241,7 @@ impl Caller {
         match &self.credential {
             CallerCredential::Session(_, hash) => Some(hash),
             CallerCredential::Operator
+            | CallerCredential::UserView(..)
             | CallerCredential::Token(..)
             | CallerCredential::ScimKey(..)
             | CallerCredential::Inviter(_)

@@ -1,10 +1,13 @@
 //! Decides who may use a restricted client, directly or as the audience of another client's token (ADR 0067).
 
+use std::fmt;
+
 use raft_store_core::{AbortError, Read, StoredRecord, Timestamp};
 
 use crate::RecordKey;
+use crate::authentication::sign_in_rule::RuleDecision;
 use crate::clients::client::{self, Clients, registration};
-use crate::ids::{ClientId, UserId};
+use crate::ids::UserId;
 use crate::mutant::Mutant;
 use crate::users::access_blocker::{self, AccessMethod};
 use crate::users::app_role::CatalogueCache;
@@ -24,12 +27,24 @@ pub enum AccessSubject<'a> {
     Client(&'a StoredRecord<Clients>),
 }
 
-/// A restricted client does not admit the subject.
+/// A restricted client, or a sign-in rule, does not admit the subject.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("access to the client {} is restricted to certain groups and roles", .client.client_id())]
 pub struct ClientAccessDenial {
-    /// The restricted client, which may be an audience.
+    /// The client that denies access, which may be an audience. For a rule of the realm, it is the requesting client.
     pub client: Box<StoredRecord<Clients>>,
+    /// The rule that denies access; `None` if the client's access lists do.
+    pub rule: Option<Box<RuleDecision>>,
+}
+
+impl fmt::Display for ClientAccessDenial {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.rule {
+            Some(decision) => decision.fmt(f),
+            None => {
+                write!(f, "access to the client {} is restricted to certain groups and roles", self.client.client_id())
+            }
+        }
+    }
 }
 
 /// Checks that a subject may use a client and every client among the audiences. Returns when that access expires.
@@ -43,18 +58,12 @@ pub fn check_client_access(
     subject: AccessSubject<'_>,
 ) -> Result<Result<Timestamp, ClientAccessDenial>, AbortError> {
     if let AccessSubject::Client(service) = subject
-        && !service.row.dynamically_registered
-        && service.row.owner_scope.is_empty()
+        && !service.row.is_controlled_by_users()
     {
         return Ok(Ok(NO_EXPIRY));
     }
     let audiences = if Mutant::AudienceAccessIgnored.is_active() { &[] } else { audiences };
-    let mut audience_clients = Vec::new();
-    for id in
-        audiences.iter().filter_map(|audience| ClientId::parse(audience).ok()).filter(|id| id != client.client_id())
-    {
-        audience_clients.extend(client::get(read, client.realm_id(), &id)?);
-    }
+    let audience_clients = client::load_audiences(read, client, audiences)?;
     let mut earliest = NO_EXPIRY;
     for target in std::iter::once(client).chain(&audience_clients).filter(|target| target.row.restrict_access) {
         let expiry = match subject {
@@ -64,7 +73,9 @@ pub fn check_client_access(
             AccessSubject::LimitedUser(user, groups) => find_group_access(read, target, user, Some(groups))?,
             AccessSubject::Client(service) => find_owner_access(read, target, service)?,
         };
-        let Some(expiry) = expiry else { return Ok(Err(ClientAccessDenial { client: Box::new(target.clone()) })) };
+        let Some(expiry) = expiry else {
+            return Ok(Err(ClientAccessDenial { client: Box::new(target.clone()), rule: None }));
+        };
         earliest = earliest.min(expiry);
     }
     Ok(Ok(earliest))

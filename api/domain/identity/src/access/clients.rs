@@ -51,8 +51,8 @@ pub fn authorize_chosen_client_id(
 }
 
 /// Checks that the caller may delete everything that is deleted with a client, since they could recreate the client
-/// without it. A role that needs approval requires an operator, and a denying exchange policy or a custom claim
-/// requires an administrator.
+/// without it. A role that needs approval requires an operator, and a denying exchange policy, a custom claim, a
+/// sign-in rule or a hook requires an administrator.
 pub(crate) fn authorize_dependant_deletion(
     read: &impl Read,
     realm: &RealmId,
@@ -67,7 +67,7 @@ pub(crate) fn authorize_dependant_deletion(
     if client.restrict_access {
         authorize(read, realm, caller, Permission::ManageClients)?;
     }
-    if client.has_custom_claims {
+    if client.has_extensions() {
         authorize(read, realm, caller, Permission::Administer)?;
     }
     if CatalogueCache::new(read, realm).get(id.as_str())?.roles.values().any(|role| role.needs_approval) {

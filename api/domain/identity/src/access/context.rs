@@ -62,6 +62,14 @@ impl AccessContext {
                 let session = session::validate(read, realm, hash)?.map_err(|_| invalid_credential())?;
                 Self::Session(Box::new(session.user().clone()), AuthStrength::from_methods(session.amr()))
             }
+            CallerCredential::UserView(credential_realm, hash) if credential_realm == realm => {
+                let session = session::validate(read, realm, hash)?.map_err(|_| invalid_credential())?;
+                // `user_view::resolve` has checked the viewer's permission, when it produced this caller's session.
+                let view = session.record().user_view.as_ref().filter(|view| read.now().0 < view.expires_ms);
+                let id = view.map(session::UserView::user_id).transpose()?.filter(|id| Some(*id) == caller.user_id());
+                let viewed = id.map(|id| user::get(read, realm, id)).transpose()?.flatten();
+                Self::Session(Box::new(viewed.ok_or_else(invalid_credential)?), AuthStrength::Unchecked)
+            }
             CallerCredential::Token(credential_realm, token) if credential_realm == realm => {
                 let realm = realm::get(read, realm)?.ok_or_else(invalid_credential)?;
                 let live = token::check_active(read, &realm.key, token)?.map_err(|_| invalid_credential())?;
@@ -95,6 +103,7 @@ impl AccessContext {
                 Self::Session(Box::new(user), AuthStrength::Unchecked)
             }
             CallerCredential::Session(..)
+            | CallerCredential::UserView(..)
             | CallerCredential::Token(..)
             | CallerCredential::ScimKey(..)
             | CallerCredential::Inviter(_)

@@ -13,7 +13,7 @@ use crate::mutant::Mutant;
 use crate::users::admin_role::{self, Role};
 use crate::users::{app_role, group, user};
 
-fn is_allowed<T>(check: Result<T, AbortError>) -> Result<bool, AbortError> {
+pub(super) fn is_allowed<T>(check: Result<T, AbortError>) -> Result<bool, AbortError> {
     match check {
         Ok(_) => Ok(true),
         Err(abort) if abort.denial().is_some() => Ok(false),
@@ -57,7 +57,7 @@ pub fn authorize_own_session<'a>(
 ///
 /// # Errors
 /// When storage fails.
-pub fn can_decide_deletion(
+pub fn can_decide_request(
     read: &impl Read,
     realm: &RealmId,
     user: UserId,

@@ -9,6 +9,7 @@ use super::caller::Caller;
 use super::permission::Permission;
 use super::rank::{PrivilegeHolder, require_rank};
 use crate::RecordKey;
+use crate::authentication::sign_in_rule;
 use crate::ids::{GroupId, RealmId};
 use crate::mutant::Mutant;
 use crate::realms::realm;
@@ -46,7 +47,13 @@ pub fn first_mandatory_group(
         return Ok(None);
     }
     let restricting = restricting_groups(read, realm)?;
-    for group in groups.iter().filter(|id| restricting.contains(id) || !free_of_cedar_denials.contains(id)) {
+    for group in groups {
+        let is_restricting = restricting.contains(group)
+            || !free_of_cedar_denials.contains(group)
+            || sign_in_rule::is_restricting_group(read, realm, *group)?;
+        if !is_restricting {
+            continue;
+        }
         if check_permissions(read, realm, caller, &[Permission::ManageGroup(*group)])? != [true] {
             return Ok(Some(*group));
         }

@@ -38,6 +38,7 @@ mod mandatory_groups;
 mod own_roles;
 mod permission;
 mod privileges;
+mod proxy_generation;
 mod rank;
 mod read_access;
 mod references;
@@ -45,6 +46,7 @@ mod role;
 mod source_filter;
 mod step_up;
 mod user_summary;
+mod user_view;
 
 #[cfg(test)]
 mod audience_test;
@@ -79,7 +81,7 @@ pub use clients::{authorize_chosen_client_id, can_request_decisions};
 pub(crate) use clients::{authorize_client_extension, authorize_dependant_deletion};
 pub use enrolment::{
     authorize_admission, authorize_deletion_request, authorize_own_session, can_add_invitee, can_admit,
-    can_decide_deletion, can_invite, can_label_new_user, identify_inviter, is_invitation_authorized,
+    can_decide_request, can_invite, can_label_new_user, identify_inviter, is_invitation_authorized,
     joining_grants_roles,
 };
 pub use governance::{can_approve, can_confirm_access, can_skip_approval};
@@ -89,6 +91,7 @@ pub(crate) use own_roles::{CurrentRoles, authorize_permanent_grant};
 pub use permission::Permission;
 pub use privileges::is_privileged_user;
 pub(crate) use privileges::{is_privileged_client, user_privileges};
+pub(crate) use proxy_generation::authorize_proxy_generation;
 pub use rank::can_manage_client;
 pub(crate) use rank::{PrivilegeHolder, authorize_client_management, authorize_group_rename, require_rank};
 pub use read_access::ReadAccess;
@@ -101,6 +104,8 @@ pub use step_up::{
     needs_step_up,
 };
 pub(crate) use step_up::{privileges_need_factor, require_strength, scopes_need_skipped_factor};
+pub(crate) use user_view::authorize_user_view;
+pub use user_view::can_view_user;
 
 use crate::events::event;
 use crate::ids::RealmId;
@@ -195,6 +200,9 @@ impl<'a> WriteAccess<'a> {
         object: &str,
         changes: Value,
     ) -> Result<(), AbortError> {
+        if matches!(self.caller.credential, caller::CallerCredential::UserView(..)) {
+            return Err(AbortError::denied(PermissionDenial::MissingPermission("the user's own session")));
+        }
         event::record(tx, &AuditChain::Realm(self.realm.to_string()), action, object, changes, self.caller)
     }
 }

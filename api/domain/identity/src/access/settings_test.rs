@@ -13,11 +13,13 @@ use crate::testing::{root, vo};
 use crate::tokens::token::testing::TokenFixture;
 
 /// The settings that administrators may change without an operator.
-const ADMINISTRATOR_SETTINGS: [&str; 37] = [
+const ADMINISTRATOR_SETTINGS: [&str; 39] = [
     "hold_emails",
     "second_factor_for",
     "second_factor_groups",
     "trusted_device_days",
+    "view_as_user_minutes",
+    "certificate_emails",
     "passwords_for_administrators_only",
     "hide_password_form",
     "password_reset_by_email",

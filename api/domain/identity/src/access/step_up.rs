@@ -62,6 +62,7 @@ pub fn has_recent_login(read: &impl Read, realm: &RealmId, caller: &Caller) -> R
         }
         CallerCredential::Token(_, token) => token.authentication().0.is_some_and(is_recent),
         CallerCredential::Operator
+        | CallerCredential::UserView(..)
         | CallerCredential::ScimKey(..)
         | CallerCredential::Inviter(_)
         | CallerCredential::None => false,

@@ -3,6 +3,7 @@
 
 pub mod activity;
 pub mod aup;
+pub mod certificate_request;
 pub mod client_use;
 pub mod deletion_request;
 pub mod email_cursor;

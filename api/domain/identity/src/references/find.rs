@@ -8,6 +8,7 @@ use super::declarations::{OnDelete, TargetKind};
 use super::reference::{Reference, ReferenceTarget, ReferrerKind, Referrers};
 use super::settings::{resolve_group, visit_realm, visit_source};
 use crate::RecordKey as _;
+use crate::authentication::{hook, sign_in_rule};
 use crate::clients::cedar_policies;
 use crate::clients::cedar_policies::{POLICY_EXTENSION, PolicyFiles, PolicySets};
 use crate::clients::client::{Clients, ClientsWithAccessGroup, ClientsWithRoleAudience, access_lists};
@@ -137,6 +138,18 @@ fn find_in_custom_claims(read: &impl Read, realm: &RealmId) -> ReferencesResult 
         .collect())
 }
 
+fn find_in_sign_in_rules(read: &impl Read, realm: &RealmId) -> ReferencesResult {
+    let to_reference = |(client, name, target): (Option<ClientId>, String, _)| {
+        Reference::new(
+            ReferrerKind::SignInRule,
+            &name,
+            &client.map(|id| format!("client {id}")).unwrap_or_default(),
+            target,
+        )
+    };
+    Ok(sign_in_rule::list_targets(read, realm)?.into_iter().map(to_reference).collect())
+}
+
 /// Finds the custom claims that a client or scope defines.
 fn find_owned_claims(view: &View<'_>, realm: &RealmId, target: &ReferenceTarget) -> ReferencesResult {
     let owner = match target {
@@ -171,9 +184,10 @@ pub(super) fn find_by_kind(read: &impl Read, realm: &RealmId, kind: TargetKind) 
             find_in_cedar_policies,
             find_in_vos,
             find_in_custom_claims,
+            find_in_sign_in_rules,
         ],
         TargetKind::Client => &[find_in_exchange_policies, find_in_subscriptions],
-        TargetKind::Role => &[find_in_cedar_policies, find_in_custom_claims],
+        TargetKind::Role => &[find_in_cedar_policies, find_in_custom_claims, find_in_sign_in_rules],
         TargetKind::Scope => &[find_in_scope_policies, find_in_exchange_policies],
         TargetKind::IdentitySource => &[find_in_settings],
     };
@@ -234,6 +248,12 @@ fn find_by_target(read: &impl Read, realm: &RealmId, target: &ReferenceTarget) -
         ReferenceTarget::Client(id) => {
             for client in read.all::<ClientsWithRoleAudience>(&(realm.clone(), id.clone()))? {
                 add(ReferrerKind::Client, client.client_id().to_string(), "role_audiences");
+            }
+            for name in hook::list_for_client(view, realm, id)? {
+                add(ReferrerKind::Hook, name, "");
+            }
+            for name in sign_in_rule::list_names(view, realm, id)? {
+                add(ReferrerKind::SignInRule, name, "");
             }
             for role in CatalogueCache::new(read, realm).get(id)?.roles.keys() {
                 add(ReferrerKind::Role, RoleName::from_stored(id, role).to_string(), "");

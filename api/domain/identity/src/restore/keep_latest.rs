@@ -11,6 +11,7 @@ use super::signing_keys::{copy_signing_keys, copy_vo_signers};
 use super::table_lifecycle::RestoreStep;
 use crate::events::subscription::{self, ProvisionedGroups, ProvisionedUsers, Subscriptions};
 use crate::ids::RealmId;
+use crate::lifecycle::certificate_request::CertificateRequests;
 use crate::lifecycle::deletion_request::DeletionRequests;
 use crate::lifecycle::erasure;
 use crate::realms::realm;
@@ -51,6 +52,21 @@ pub(super) fn copy_records<'a, T: Table>(restore_point: &View<'_>, last: &'a Vie
         Ok(())
     })?;
     Ok(put_steps::<T>(&records))
+}
+
+/// Removes the certificate link requests that were rejected, cancelled or approved after the restore point.
+pub(crate) fn drop_decided_certificate_requests<'a>(restore_point: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
+    let mut steps: Vec<RestoreStep<'a>> = Vec::new();
+    if restore_point.level() >= CertificateRequests::SINCE {
+        for_each_change::<CertificateRequests>(restore_point, last, |change| {
+            if change.after.is_none() {
+                let key = change.key;
+                steps.push(Box::new(move |tx| tx.delete::<CertificateRequests>(&key).map(drop)));
+            }
+            Ok(())
+        })?;
+    }
+    Ok(steps)
 }
 
 /// Copies the latest deletion requests. A cancelled request must not return, because an administrator would approve it.

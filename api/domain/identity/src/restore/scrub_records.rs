@@ -187,6 +187,7 @@ pub(crate) fn scrub_realm(StoredRecord { row, .. }: StoredRecord<Realms>, _: u64
         second_factor_groups: String::new(),
         passwords_for_administrators_only: false,
         has_scope_claims: false,
+        extensions: None,
         ..row
     })
 }

@@ -83,6 +83,7 @@ fn fully_populated_user(number: u8, user_name: &str) -> User {
         roles: vec![role.clone()],
         entitlements: vec![role],
         assurance: vec![secret_marker()],
+        home_organization: secret_marker(),
         ..User::default()
     }
 }

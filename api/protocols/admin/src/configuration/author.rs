@@ -7,6 +7,7 @@ use serde_json::Value;
 use woad_admin_api::configuration::{ConfigSection, FieldDifference, SectionFormat};
 use woad_http::{Problem, run_in_steps};
 use woad_identity::access::{self, Permission, ReadAccess};
+use woad_identity::authentication::sign_in_rule;
 use woad_identity::events::audit::{AuditEventBody, AuditFilter};
 use woad_identity::{GroupId, UserId};
 
@@ -61,6 +62,9 @@ impl AuthorLookup {
             ConfigSection::Roles => "app_role",
             ConfigSection::ClientClaims | ConfigSection::ScopeClaims => "claim",
             ConfigSection::WorkloadIssuers => "workload_issuer",
+            ConfigSection::SignInRules if body.object != sign_in_rule::format_audit_object(None) => return false,
+            ConfigSection::SignInRules | ConfigSection::ClientSignInRules => "sign_in_rules",
+            ConfigSection::Hooks => "hook",
             ConfigSection::ApplicationPolicies => "policy_set",
             ConfigSection::ScopePolicies => "scope_policy",
             ConfigSection::ExchangePolicies => "exchange_policy",

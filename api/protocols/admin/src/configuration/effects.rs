@@ -60,6 +60,9 @@ fn describe_deletion(
         ConfigSection::ClientClaims | ConfigSection::ScopeClaims => {
             return Ok(vec!["new tokens no longer have these claims".to_owned()]);
         }
+        ConfigSection::SignInRules | ConfigSection::ClientSignInRules | ConfigSection::Hooks => {
+            return Ok(vec!["the users whom it denies get access".to_owned()]);
+        }
         ConfigSection::Roles => {
             let role = role::parse_name(&step.name)?;
             let (count, names) = role::list_direct_holders(view, &context.realm, &role, MAX_NAMED, &context.caller)?;
@@ -134,6 +137,9 @@ fn describe_change(
         }
         (ConfigSection::ApplicationPolicies, _) => {
             "decisions may change: woadctl app-policy update --dry-run lists the users".to_owned()
+        }
+        (ConfigSection::SignInRules | ConfigSection::ClientSignInRules, _) => {
+            "users may gain or lose access: woadctl sign-in-rule try shows the result for one".to_owned()
         }
         (ConfigSection::Groups, GROUP_NAME) => {
             let [old_name, name] = [from, to].map(|name| name.as_str().unwrap_or_default());

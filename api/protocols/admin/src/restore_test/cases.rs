@@ -49,6 +49,8 @@ POST /scopes {"scope":"tape"}
 POST /scopes {"scope":"disk"}
 PUT /clients/job/claims/site {"expression":"'north'"}
 PUT /scopes/profile/claims/unit {"expression":"'lab'"}
+PUT /hooks/hr {"point":"sign_in","url":"https://hr.example/old","disabled":true}
+PUT /hooks/billing {"point":"token","url":"https://billing.example"}
 PUT /workload-issuers/ci {"issuer":"https://ci.example"}
 PUT /workload-issuers/grid {"issuer":"https://grid.example"}
 PUT /workload-issuers/farm {"issuer":"https://farm.example"}
@@ -116,6 +118,9 @@ claim.save | PUT /clients/job/claims/site {"expression":"'south'"} | /claims nor
 claim.delete | DELETE /scopes/profile/claims/unit | /claims "unit" | custom claims of scope profile
 workload_issuer.save | PUT /workload-issuers/ci {"issuer":"https://new.example"} | /workload-issuers ci.example |
 workload_issuer.save | PUT /workload-issuers/grid {"issuer":"https://grid.example","max_lifetime_seconds":777} | /workload-issuers !777 | workload issuer grid: its maximum lifetime
+sign_in_rules.save | PUT /sign-in-rules {"rules":[{"name":"no-guests","condition":"user.name == 'guest'","action":"deny"}]} | /sign-in-rules !no-guests | sign-in rules of the realm: changed
+hook.save | PUT /hooks/hr {"point":"sign_in","url":"https://hr.example/new","disabled":true} | /hooks hr.example/old | hook hr: changed
+hook.delete | DELETE /hooks/billing | /hooks billing.example | hook billing:
 workload_issuer.delete | DELETE /workload-issuers/farm | /workload-issuers farm.example |
 client.update | PATCH /clients/pod {"workload_claims":["sub=second"]} | /clients/pod sub=first |
 client.revoke_old_secret | POST /clients/wiki/revoke-old-secret | /clients/wiki old_secret_expires_ms |

@@ -235,8 +235,11 @@ pub(crate) struct CertificateObject {
     pub(crate) created: String,
     /// The time at which the certificate was last modified.
     pub(crate) last_modified: String,
-    /// Always false: Woad does not store proxy certificates.
+    /// Whether a proxy of the certificate was stored. It may have expired.
     pub(crate) has_proxy_certificate: bool,
+    /// The time at which that proxy expires.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) proxy_expiration_time: Option<String>,
 }
 
 /// Returns the user's first and last name, falling back to the formatted name, the display name and the user name.
@@ -281,7 +284,9 @@ fn render_certificate(certificate: &Certificate) -> CertificateObject {
         display: certificate.label.clone(),
         created: format_timestamp(certificate.created_ms),
         last_modified: format_timestamp(certificate.modified_ms),
-        has_proxy_certificate: false,
+        has_proxy_certificate: certificate.proxy_expires_ms != 0,
+        proxy_expiration_time: (certificate.proxy_expires_ms != 0)
+            .then(|| format_timestamp(certificate.proxy_expires_ms)),
     }
 }
 

@@ -10,6 +10,7 @@ use raft_store_core::{
     Table, Tx, View,
 };
 use serde::de::DeserializeOwned;
+use woad_connectors::hooks::HookClient;
 use woad_http::bearer::token_from_header;
 use woad_http::form::parse_pairs;
 use woad_http::host::{self, RealmLookupError};
@@ -153,6 +154,10 @@ impl AuthenticatedCall {
     #[must_use]
     pub(crate) fn client_ip(&self) -> Option<IpAddr> {
         self.context.client_ip()
+    }
+
+    pub(crate) fn hook_client(&self) -> HookClient {
+        HookClient::new(&self.services, &self.context)
     }
 
     /// Checks the throttle, and must be called before verifying a secret that must not be guessed: see

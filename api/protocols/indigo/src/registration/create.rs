@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use axum::Json;
+use http::StatusCode;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use woad_enrolment::email::LinkRandomness;
@@ -61,16 +62,29 @@ impl CreateRegistrationRequest {
 }
 
 pub(super) async fn handle(call: IamCall<CreateRegistrationRequest>) -> Result<Json<RegistrationView>, IamError> {
-    let new = call.public_body()?.into_registration()?;
+    let mut new = call.public_body()?.into_registration()?;
     let id = RequestId::from_random(call.services.random()?);
     let user = UserId::from_random(call.services.random()?);
     let fresh = LinkRandomness::new(call.services.random()?, call.services.random()?);
-    let result = call.transact(|tx| {
-        let realm = call.load_realm(tx)?;
-        let applied = submit(tx, &realm, &new, id, user, &fresh, &call.caller)?.into_inner();
-        Ok(RegistrationView::from_stored(applied.map_err(map_apply_error)?)?)
-    });
-    Ok(Json(result.await?.value))
+    let mut hooks = call.hook_client();
+    loop {
+        let result = call.transact(|tx| {
+            let realm = call.load_realm(tx)?;
+            Ok(match submit(tx, &realm, &new, id, user, &fresh, &call.caller)?.into_inner() {
+                Err(SubmitRegistrationError::HooksPending(query)) => Err(query),
+                applied => Ok(RegistrationView::from_stored(applied.map_err(map_apply_error)?)?),
+            })
+        });
+        match result.await?.value {
+            Ok(view) => return Ok(Json(view)),
+            Err(query) => hooks.ask(&query).await.map_err(|rejection| {
+                rejection
+                    .into_denial()
+                    .map_or_else(IamError::Unavailable, |message| IamError::Message(StatusCode::FORBIDDEN, message))
+            })?,
+        }
+        new.hook_answers = hooks.answers().clone();
+    }
 }
 
 fn map_apply_error(error: SubmitRegistrationError) -> IamError {

@@ -8,6 +8,7 @@
 //! - Certificates, SSH keys and linked accounts are writable, in INDIGO IAM's extension.
 //! - A list accepts `filters`, with a single comparison.
 
+mod discovery;
 mod filters;
 mod groups;
 mod me;
@@ -30,7 +31,7 @@ const DEFAULT_PAGE_SIZE: i64 = 100;
 #[must_use]
 pub fn routes() -> Routes<Services> {
     let table = groups::add_operations(users::add_operations(OperationTable::default()));
-    table
+    discovery::add_operations(table)
         .with(&Operation::get("/scim/Me", "Get your own user record").scim(), me::show)
         .with(&Operation::patch("/scim/Me", "Update your own user record").scim(), me::patch)
         .into_routes("/scim/openapi.json", "Woad: INDIGO IAM SCIM API")

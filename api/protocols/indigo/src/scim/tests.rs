@@ -553,3 +553,34 @@ async fn user_administrator_cannot_change_more_privileged_users() {
         assert_eq!(response.status, status, "{method} {path} {body}: {}", response.text);
     }
 }
+
+#[tokio::test]
+async fn discovery_documents_describe_the_attributes_that_users_have() {
+    let fixture = Fixture::new();
+    let get = async |path: &str| fixture.send("GET", &format!("/scim/{path}"), &[], &Value::Null).await;
+    assert_eq!(get("ServiceProviderConfig").await.json()["patch"]["supported"], true);
+    assert_eq!(get("ResourceTypes").await.json()["totalResults"], 2);
+    assert_eq!(get("Schemas").await.json()["totalResults"], 4);
+    assert_eq!(get("Schemas/unknown").await.status, 404);
+
+    let resource_type = get("ResourceTypes/User").await.json();
+    let extension = resource_type["schemaExtensions"][0]["schema"].as_str().unwrap();
+    let user = fixture.get(&fixture.create_user("mira").await).await;
+    for (schema, object) in [(resource_type["schema"].as_str().unwrap(), &user), (extension, &user[extension])] {
+        let schema = get(&format!("Schemas/{schema}")).await.json();
+        for name in object
+            .as_object()
+            .unwrap()
+            .keys()
+            .filter(|name| !["id", "meta", "schemas", extension].contains(&name.as_str()))
+        {
+            let attribute =
+                schema["attributes"].as_array().unwrap().iter().find(|attribute| attribute["name"] == *name);
+            assert_eq!(
+                attribute.map(|attribute| attribute["multiValued"] == true),
+                Some(object[name].is_array()),
+                "{name}"
+            );
+        }
+    }
+}

@@ -5,6 +5,7 @@ use http::StatusCode;
 use http::header::{LOCATION, SET_COOKIE};
 use raft_store_core::{Freshness, View};
 use url::form_urlencoded;
+use woad_connectors::hooks::HookClient;
 use woad_http::page::SessionlessCall;
 use woad_http::{PageCall, PageErrorKind, Services, cookie, render_error_page};
 use woad_identity::clients::client::is_forward_auth_origin;
@@ -12,6 +13,7 @@ use woad_identity::lifecycle::expiry::LifecycleSubject;
 use woad_identity::protocols::forward_auth::{self, CompletedSignIn, ForwardAuthDenial};
 use woad_identity::realms::realm;
 use woad_identity::tokens::discovery::{END_SESSION_PATH, endpoint_url};
+use woad_identity::tokens::token::IssueTokenError;
 use woad_identity::{ClientId, RealmId, UserId, fail};
 
 use super::original_request::to_origin;
@@ -58,17 +60,25 @@ async fn redeem(services: &Services, call: &PageCall) -> Result<CompletedSignIn,
     let verifiers: Vec<&str> = cookie::APPLICATION_VERIFIER.list(&call.parts.headers).map(|(_, value)| value).collect();
     let nonce: [u8; 12] = services.random().map_err(|_| PageErrorKind::Unavailable)?;
     let request = call.context.store_request();
-    let redeemed = services.store.transact(&request, |tx| match realm::get(tx, &call.realm.key)? {
-        Some(realm) => forward_auth::redeem_code(tx, &realm, code, &verifiers, nonce),
-        None => fail(ForwardAuthDenial::InvalidCode),
-    });
-    let outcome = redeemed.await.map_err(|error| {
-        tracing::info!(reason = %error, "forward authentication unavailable");
-        PageErrorKind::Unavailable
-    })?;
-    let denial = match outcome.value {
-        Ok(signed_in) => return Ok(signed_in),
-        Err(denial) => denial,
+    let mut hooks = HookClient::new(services, &call.context);
+    let denial = loop {
+        let redeemed = services.store.transact(&request, |tx| match realm::get(tx, &call.realm.key)? {
+            Some(realm) => forward_auth::redeem_code(tx, &realm, code, &verifiers, nonce, hooks.answers()),
+            None => fail(ForwardAuthDenial::InvalidCode),
+        });
+        let outcome = redeemed.await.map_err(|error| {
+            tracing::info!(reason = %error, "forward authentication unavailable");
+            PageErrorKind::Unavailable
+        })?;
+        match outcome.value {
+            Ok(signed_in) => return Ok(signed_in),
+            Err(ForwardAuthDenial::Admission(IssueTokenError::HooksPending(query))) => {
+                hooks.ask(&query).await.map_err(|rejection| {
+                    rejection.into_denial().map_or(PageErrorKind::Unavailable, |_| PageErrorKind::Forbidden)
+                })?;
+            }
+            Err(denial) => break denial,
+        }
     };
     let query = |view: &View<'_>| forward_auth::find_code_parties(view, &call.realm.key, code);
     let parties = services.store.view(&request, Freshness::Local, query).await.ok().and_then(|found| found.value);

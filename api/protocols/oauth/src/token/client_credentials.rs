@@ -150,7 +150,7 @@ async fn evaluate_in_view<T: Send>(
         services.store.view(&request, freshness, query)
     };
     let outcome = decide(freshness).await?;
-    if outcome.value.is_err() && !outcome.age.is_zero() {
+    if outcome.value.as_ref().is_err_and(|error| error.find_hook_query().is_none()) && !outcome.age.is_zero() {
         // Without a quorum, tokens are issued from older state for the realm's grace period. But a rejection based on
         // older state may be wrong by now (a new secret, a client created a moment ago), and the client takes it as
         // final. So reject only after a quorum has confirmed the state.

@@ -3,6 +3,7 @@
 use http::StatusCode;
 use raft_store_core::StoreError;
 use woad_connectors::UserRefreshError;
+use woad_connectors::hooks::HookRejection;
 use woad_http::services::RandomError;
 use woad_http::{
     AUTH_FAILURE_EVENT, CertificateAuthError, ClientCertError, OAuthError, OAuthErrorCode, PasswordPoolError,
@@ -76,6 +77,8 @@ pub(super) enum TokenError {
     #[error(transparent)]
     IdentitySource(#[from] UserRefreshError),
     #[error(transparent)]
+    Hook(#[from] HookRejection),
+    #[error(transparent)]
     RateLimited(#[from] RateLimitError),
     #[error(transparent)]
     IdToken(#[from] IdTokenError),
@@ -97,6 +100,7 @@ impl TokenError {
             Self::PollResultUnknown
                 | Self::Store(_)
                 | Self::PasswordPool(_)
+                | Self::Hook(HookRejection::Failed | HookRejection::Store(_))
                 | Self::IdentitySource(UserRefreshError::Connector(_))
                 | Self::KeyUnavailable(_)
                 | Self::Sign(_)
@@ -176,6 +180,12 @@ impl TokenError {
             Self::Password(PasswordGrantError::Grant(denial))
             | Self::Certificate(CertificateGrantError::Grant(denial)) => map_grant_denial(&denial, client_id)
                 .unwrap_or_else(|| OAuthError::new(OAuthErrorCode::InvalidGrant, description)),
+            Self::Hook(rejection) => match rejection.into_denial() {
+                Ok(message) => {
+                    OAuthError::new(OAuthErrorCode::AccessDenied, message).with_status(StatusCode::BAD_REQUEST)
+                }
+                Err(unavailable) => unavailable.into(),
+            },
             Self::RateLimited(error) => error.into(),
             Self::PasswordPool(error) => UnavailableError::from(error).into(),
             Self::IdentitySource(UserRefreshError::Connector(failure)) => UnavailableError::from(failure).into(),
@@ -243,6 +253,7 @@ pub(crate) fn map_issue_denial(denial: &IssueTokenError, client_id: &str) -> OAu
             tracing::warn!(client_id, reason = %error, "no token issued");
             OAuthError::new(OAuthErrorCode::InvalidRequest, description)
         }
+        IssueTokenError::HooksPending(_) => UnavailableError::HOOK.into(),
         IssueTokenError::TooLarge | IssueTokenError::MissingBinding(_) => {
             OAuthError::new(OAuthErrorCode::InvalidRequest, description)
         }

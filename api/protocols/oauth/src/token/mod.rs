@@ -7,6 +7,7 @@ mod client_credentials;
 mod device_code;
 mod error;
 mod exchange;
+mod extensions;
 mod password;
 mod redeem;
 mod refresh;
@@ -60,7 +61,10 @@ async fn dispatch_grant(services: &Services, call: &ClientCall) -> Result<Respon
 pub(crate) async fn handle(services: Services, TokenCall(mut call): TokenCall) -> Result<Response, OAuthError> {
     crate::client_document::refresh(&services, &mut call, IfUnknown::Ignore).await?;
     crate::federation::register_caller(&services, &mut call).await;
-    let result = dispatch_grant(&services, &call).await;
+    let mut result = dispatch_grant(&services, &call).await;
+    if let Err(error) = result {
+        result = Box::pin(extensions::handle_error(&services, &mut call, error)).await;
+    }
     let grant = call.form.get("grant_type").and_then(SupportedGrant::from_name);
     let label = grant.map_or(UNKNOWN_GRANT, |grant| grant.grant_type().name());
     let outcome = match &result {

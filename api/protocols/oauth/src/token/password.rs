@@ -2,11 +2,13 @@
 //! password.
 
 use axum::response::Response;
-use raft_store_core::TxDecision;
+use raft_store_core::{StoreResponse, TxDecision};
+use woad_connectors::hooks::HookClient;
 use woad_connectors::{SourceRequestContext, UserRefreshError};
 use woad_http::{ClientCall, Services};
-use woad_identity::authentication::signin::SignInFailure;
-use woad_identity::clients::client::GrantType;
+use woad_identity::authentication::signin::{self, SignInFailure};
+use woad_identity::clients::client::{AuthenticatedClient, GrantType};
+use woad_identity::protocols::oauth::code::RedeemedGrant;
 use woad_identity::protocols::oauth::direct::{
     DirectGrantRequest, PasswordAttemptError, PasswordGrantError, PresentedPassword, begin_password_attempt,
     redeem_password,
@@ -19,8 +21,50 @@ use zeroize::Zeroizing;
 
 use super::TokenRequest;
 use super::error::TokenError;
-use super::redeem::{TokenIssuance, evaluate, record_user_token};
+use super::redeem::{RedeemResult, TokenIssuance, evaluate, record_user_token};
 use crate::client_auth::{ClientCheckError, transact_as_client};
+
+/// Redeems a verified password. If hooks must be asked, only this step is repeated.
+async fn redeem_after_hooks(
+    services: &Services,
+    call: &ClientCall,
+    client: &AuthenticatedClient,
+    presented: &PresentedPassword<'_>,
+) -> Result<StoreResponse<RedeemResult<RedeemedGrant>>, TokenError> {
+    let request = call.context.store_request();
+    let mut hooks = HookClient::new(services, &call.context);
+    loop {
+        let outcome = services.store.transact(&request, |tx| {
+            let Some(realm) = realm::get(tx, &call.realm.key)? else {
+                return Ok(TxDecision::NoWrite(Err(ClientCheckError::RealmNotFound.into())));
+            };
+            let client = match client.reload(tx)? {
+                Ok(client) => client.with_hook_answers(hooks.answers().clone()),
+                Err(error) => return Ok(TxDecision::NoWrite(Err(ClientCheckError::from(error).into()))),
+            };
+            evaluate(
+                services,
+                tx,
+                call,
+                &(realm, client),
+                |tx, realm, client, _| redeem_password(tx, realm, client, presented),
+                |redeemed| &redeemed.permit,
+            )
+        });
+        let outcome = outcome.await?;
+        let Some(query) = outcome.value.as_ref().err().and_then(TokenError::find_hook_query) else {
+            return Ok(outcome);
+        };
+        if let Err(rejection) = hooks.ask(query).await {
+            // The password was correct, so the attempt does not count as a failure.
+            services
+                .store
+                .transact(&request, |tx| signin::cancel_attempt(tx, presented.attempt).map(TxDecision::Commit))
+                .await?;
+            return Err(rejection.into());
+        }
+    }
+}
 
 /// Counts the attempt, verifies the password, and issues tokens in a second transaction.
 pub(super) async fn grant(
@@ -59,31 +103,13 @@ pub(super) async fn grant(
         );
     }
     let (mut attempt, client) = started?;
-    let store_request = call.context.store_request();
     let source_context = SourceRequestContext::anonymous(services, &call.context);
     let proof =
         woad_connectors::verify_password(&source_context, &call.realm.key, login, &mut attempt, hash_slot, password)
             .await
             .map_err(UserRefreshError::from)?;
     let presented = PresentedPassword { attempt: &attempt, proof: &proof, request: token_params };
-    let outcome = services.store.transact(&store_request, |tx| {
-        let Some(realm) = realm::get(tx, &call.realm.key)? else {
-            return Ok(TxDecision::NoWrite(Err(ClientCheckError::RealmNotFound.into())));
-        };
-        let client = match client.reload(tx)? {
-            Ok(client) => client,
-            Err(error) => return Ok(TxDecision::NoWrite(Err(ClientCheckError::from(error).into()))),
-        };
-        evaluate(
-            services,
-            tx,
-            call,
-            &(realm, client),
-            |tx, realm, client, _| redeem_password(tx, realm, client, &presented),
-            |redeemed| &redeemed.permit,
-        )
-    });
-    let outcome = outcome.await?;
+    let outcome = redeem_after_hooks(services, call, &client, &presented).await?;
     if let Err(TokenError::Password(PasswordGrantError::Login(error))) = outcome.value {
         services.rejections.record_sign_in(
             &call.realm.key,

@@ -90,7 +90,14 @@ pub(super) fn evaluate<T, E: Into<TokenError>>(
                 Err(rejection) => TxDecision::NoWrite(Err(rejection)),
             }
         }
-        TxDecision::Commit(Err(error)) => TxDecision::Commit(Err(error.into())),
+        TxDecision::Commit(Err(error)) => {
+            let error: TokenError = error.into();
+            if error.find_hook_query().is_some() {
+                TxDecision::NoWrite(Err(error))
+            } else {
+                TxDecision::Commit(Err(error))
+            }
+        }
         TxDecision::NoWrite(Ok(redeemed)) => {
             match check_issuable(services, call, permit(&redeemed), &signers.access_token) {
                 Ok(()) if use_recorded => TxDecision::Commit(Ok((redeemed, signers))),

@@ -5,15 +5,17 @@ use std::sync::Arc;
 use raft_store_core::{Freshness, Read as _, View};
 use woad_identity::realms::realm::Realm;
 use woad_identity::tokens::credential_holder::PresentedCredential;
+use woad_identity::users::user::LinkedIdentity;
 use woad_identity_sources::oidc_upstream::{
     self, CallbackError, CallbackParams, LoginDecision, MissingGroupsCause, UnlinkedIdentity, UpstreamIdTokenError,
     UpstreamIdentity, UpstreamLoginState,
 };
-use woad_identity_sources::{AccountChange, Claims, MappingError, NoAccountReason, SourceAttributes};
+use woad_identity_sources::{AccountChange, Claims, MappedUser, MappingError, NoAccountReason, SourceAttributes};
 
 use crate::connector::SourceConnector;
 use crate::context::{IfNoAccount, SourceRequestContext, WriteMode};
 use crate::error::ConnectorError;
+use crate::hooks::{HookClient, HookRejection};
 
 /// The outcome for a user who has authenticated at the provider.
 pub enum UpstreamLoginOutcome {
@@ -45,9 +47,35 @@ pub enum UpstreamLoginError {
     /// The user's identifiers at a SAML IdP belong to different accounts.
     #[error("the identifiers belong to different users: the audit log names the accounts")]
     AmbiguousIdentity,
+    /// A registration hook does not admit a new user.
+    #[error(transparent)]
+    Hook(#[from] HookRejection),
     /// The provider or the store failed.
     #[error(transparent)]
     Connector(#[from] ConnectorError),
+}
+
+/// Updates a user's account, or creates it once the realm's registration hooks have admitted them.
+async fn upsert_after_hooks(
+    source_context: &SourceRequestContext<'_>,
+    connector: &Arc<SourceConnector>,
+    user: &MappedUser,
+    account: &LinkedIdentity,
+    read_ms: u64,
+) -> Result<AccountChange, UpstreamLoginError> {
+    let find_hooks = |view: &View<'_>| oidc_upstream::find_registration_hooks(view, connector.source(), user, account);
+    // The caller has just read a linearizable view, so the local one is at least as recent.
+    let query = source_context.view(Freshness::Local, find_hooks).await?;
+    let mut hooks =
+        HookClient::from_parts(source_context.services, source_context.request.clone(), source_context.caller.ip());
+    if let Some(query) = &query {
+        hooks.ask(query).await?;
+    }
+    let upserted = source_context.upsert_user(connector, user, Some(account), IfNoAccount::Create, read_ms).await?;
+    if let (Some(query), Some(id)) = (&query, upserted.user) {
+        hooks.store_attributes(query, id).await?;
+    }
+    Ok(upserted.change)
 }
 
 /// Stores the attributes that a provider returned for a user, unless the user only wants to link the upstream identity.
@@ -97,7 +125,7 @@ pub(crate) async fn process_identity(
             return Err(UpstreamLoginError::NotListed);
         }
         if let AccountChange::Skipped(error) =
-            source_context.upsert_user(connector, &user, Some(account), IfNoAccount::Create, read_ms).await?.change
+            upsert_after_hooks(source_context, connector, &user, account, read_ms).await?
         {
             tracing::info!(realm = %source.realm, manager = %source.id, reason = %error, "no account was created at a first sign-in");
             decision = LoginDecision::NoAccount;
@@ -135,7 +163,7 @@ pub async fn handle_callback(
         params.require_issuer(&metadata)?;
         let now_ms = source_context.view(Freshness::Local, |view| Ok(view.now().0)).await?;
         let redirect_uri = oidc_upstream::redirect_uri(realm, connector.source());
-        let identity = connector.exchange_code(&metadata, login_state, code, &redirect_uri, now_ms / 1000).await?;
+        let (identity, _) = connector.exchange_code(&metadata, login_state, code, &redirect_uri, now_ms / 1000).await?;
         let attributes =
             SourceAttributes { claims: Claims::from_json(&identity.claims), ..SourceAttributes::default() };
         process_identity(source_context, connector, realm, identity, attributes, login_state.is_linking, now_ms).await

@@ -5,6 +5,7 @@ use woad_identity_sources::SourceKind;
 use woad_identity_sources::oidc_upstream::{
     ProviderMetadata, UpstreamIdTokenError, UpstreamIdentity, UpstreamLoginState, verify_id_token,
 };
+use zeroize::Zeroizing;
 
 use super::callback::UpstreamLoginError;
 use crate::connector::SourceConnector;
@@ -18,7 +19,7 @@ fn required_field<'a>(tokens: &'a Map<String, Value>, name: &str) -> Result<&'a 
 }
 
 impl SourceConnector {
-    /// Redeems an authorization code.
+    /// Redeems an authorization code. Returns the user's identity, and the access token if there is one.
     pub(super) async fn exchange_code(
         &self,
         metadata: &ProviderMetadata,
@@ -26,7 +27,7 @@ impl SourceConnector {
         code: &str,
         redirect_uri: &str,
         now_secs: u64,
-    ) -> Result<UpstreamIdentity, UpstreamLoginError> {
+    ) -> Result<(UpstreamIdentity, Zeroizing<String>), UpstreamLoginError> {
         let source = self.source();
         let verifier = login_state.code_verifier();
         let url = metadata.token_endpoint.as_str();
@@ -38,9 +39,11 @@ impl SourceConnector {
         ];
         let tokens = self.post(url, url, &form, now_secs).await?;
         if source.kind == SourceKind::OAuth2 {
-            return Ok(self
-                .fetch_identity(&metadata.userinfo_endpoint, required_field(&tokens, "access_token")?)
-                .await?);
+            let access_token = required_field(&tokens, "access_token")?;
+            return Ok((
+                self.fetch_identity(&metadata.userinfo_endpoint, access_token).await?,
+                access_token.to_owned().into(),
+            ));
         }
         let token = required_field(&tokens, "id_token")?;
         let mut identity =
@@ -51,8 +54,8 @@ impl SourceConnector {
                 }
                 Some(checked) => checked?,
             };
-        self.complete_claims(&mut identity, metadata, required_field(&tokens, "access_token").unwrap_or_default())
-            .await?;
-        Ok(identity)
+        let access_token = required_field(&tokens, "access_token").unwrap_or_default();
+        self.complete_claims(&mut identity, metadata, access_token).await?;
+        Ok((identity, access_token.to_owned().into()))
     }
 }

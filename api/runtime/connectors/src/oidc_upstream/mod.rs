@@ -5,6 +5,7 @@ mod client;
 mod code_exchange;
 mod discovery;
 mod introspection;
+mod online_ca;
 mod userinfo;
 
 pub use callback::{UpstreamLoginError, UpstreamLoginOutcome, handle_callback};

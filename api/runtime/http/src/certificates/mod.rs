@@ -7,6 +7,7 @@
 mod authenticate;
 mod chain;
 mod forwarded;
+mod proxies;
 mod validator;
 
 #[cfg(test)]
@@ -16,6 +17,7 @@ use woad_identity::realms::realm::{HostName, Realm};
 
 pub use chain::ClientCertChain;
 pub(crate) use forwarded::parse_forwarded_chain;
+pub use proxies::{IssuedProxy, PendingCertificateKey, ProxyError, VerifiedProxy};
 pub use validator::{ClientCertError, ClientCertValidator};
 
 /// The client certificate validator, and the port on which browsers present certificates.

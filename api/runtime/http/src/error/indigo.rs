@@ -21,6 +21,8 @@ pub enum IamError {
     Bearer(BearerError),
     /// A user with a browser session lacks the required permission.
     Denied,
+    /// 401: the client did not authenticate in addition to its token, for this reason.
+    Unauthorized(&'static str),
     /// Any other error, as a status and a message. The message must not contain secrets.
     Message(StatusCode, String),
     /// The node or the store cannot serve the request.
@@ -63,6 +65,10 @@ impl IamError {
             Self::Denied => {
                 let body = json!({ "error": "access_denied", "error_description": "Access is denied" });
                 (StatusCode::FORBIDDEN, Json(body)).into_response()
+            }
+            Self::Unauthorized(reason) => {
+                let body = json!({ "error": "unauthorized", "error_description": reason });
+                (StatusCode::UNAUTHORIZED, [(http::header::WWW_AUTHENTICATE, "Bearer")], Json(body)).into_response()
             }
             Self::Message(status, text) => build(status, &text),
             Self::Unavailable(cause) => {

@@ -31,6 +31,11 @@ impl UnavailableError {
         retry_after: Some(10),
         ..Self::new("identity-manager", "The identity source is not responding; nothing was changed")
     };
+    /// A hook must be asked, but does not answer properly.
+    pub const HOOK: Self = Self {
+        retry_after: Some(5),
+        ..Self::new("hook-failed", "A service that must approve this request is not responding; nothing was changed")
+    };
     /// A basic resource, such as randomness or a thread, is unexpectedly unavailable.
     pub const TEMPORARY: Self = Self::new("unavailable", "Temporarily unavailable; nothing was changed");
 }

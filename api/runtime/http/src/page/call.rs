@@ -42,6 +42,8 @@ pub struct PageCall {
     pub session: Option<TokenHash>,
     /// The hash of the session token without that check, used to terminate the session.
     pub presented_session: Option<TokenHash>,
+    /// Whether the page is shown as the user whom the session is viewing.
+    pub is_user_view: bool,
     row_limit: RowLimit,
 }
 
@@ -64,12 +66,30 @@ impl PageCall {
         let presented_session = session_cookie::read_token_hash(&parts.headers);
         let row_limit = RowLimit::for_request(&parts);
         let PageRealm { record: realm, logo_revision } = realm;
-        Self { context, realm, logo_revision, parts, query, form, session: None, presented_session, row_limit }
+        Self {
+            context,
+            realm,
+            logo_revision,
+            parts,
+            query,
+            form,
+            session: None,
+            presented_session,
+            is_user_view: false,
+            row_limit,
+        }
     }
 
-    pub(super) async fn confirm_session(self, services: &Services) -> Result<Self, Rejection> {
-        match services.confirm_session(&self.context, &self.realm.key, self.presented_session).await {
-            Ok(session) => Ok(Self { session, ..self }),
+    pub(super) async fn confirm_session(mut self, services: &Services) -> Result<Self, Rejection> {
+        let confirmed = match services.confirm_session(&self.context, &self.realm.key, self.presented_session).await {
+            Ok(session) => {
+                self.session = session;
+                super::user_view::confine(services, &self).await
+            }
+            Err(error) => Err(error),
+        };
+        match confirmed {
+            Ok(is_user_view) => Ok(Self { is_user_view: is_user_view?, ..self }),
             Err(error) => Err(render_error_page(
                 services.page_renderer.as_ref(),
                 &self.error_page(PageErrorKind::Unavailable).with_store_error(error),

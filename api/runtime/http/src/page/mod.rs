@@ -4,6 +4,7 @@ mod call;
 mod csrf;
 mod origin;
 mod realm;
+mod user_view;
 
 #[cfg(test)]
 mod tests;
@@ -25,6 +26,7 @@ use crate::error::{HttpRequestError, UnavailableError};
 
 pub use call::{PageCall, RawParametersCall, SessionlessCall, UploadCall};
 pub use csrf::CsrfCheckedCall;
+pub use user_view::STOP_USER_VIEW_PATH;
 
 pub(crate) use origin::{is_same_origin, may_be_same_origin};
 pub(crate) use realm::PageRealm;

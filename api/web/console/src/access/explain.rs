@@ -6,7 +6,8 @@ use axum::response::Response;
 use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::access::{Permission, ReadAccess};
+use woad_identity::access::{ClientAccessDenial, Permission, ReadAccess};
+use woad_identity::authentication::sign_in_rule::{self, RuleOutcome, RuleTarget};
 use woad_identity::clients::client::{Client, Clients, GrantType};
 use woad_identity::protocols::forward_auth::{self, ForwardAuthDenial};
 use woad_identity::realms::realm;
@@ -14,7 +15,7 @@ use woad_identity::tokens::scope::{ScopeList, ScopeRequestError};
 use woad_identity::tokens::scope_policy::PolicyId;
 use woad_identity::tokens::token::{
     IssueTokenError, PreviewRequest, ScopeDropReason, ScopeExplanation, ScopeGrantReason, ScopeVerdict,
-    TokenExplanation, explain,
+    TokenExplanation, UserAuthentication, explain,
 };
 use woad_identity::users::access_blocker::AccessBlocker;
 use woad_identity::users::user::Users;
@@ -23,7 +24,7 @@ use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
-use woad_ui::html::{internal_link, isolate, message_with_html, message_with_text};
+use woad_ui::html::{internal_link, isolate, message_with_html, message_with_text, plain};
 use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 use woad_ui::picker::PickerKind;
@@ -32,6 +33,7 @@ use super::decision::{self, DecisionForm, DecisionView};
 use super::html::code_html;
 use super::policy_text;
 use super::scope_policies::href;
+use super::sign_in_rules::{describe_decision, to_tone};
 use super::tabs::AccessTab;
 use crate::panel::{optional_input, required_input};
 use crate::{clients, picker};
@@ -62,8 +64,13 @@ fn default_grant(client: &Client, for_user: bool) -> GrantType {
 /// Returns the reason no token would be issued, or `None` if a scope is the cause, since its own line explains that.
 pub(crate) fn denial_message(lang: Lang, error: &IssueTokenError, for_user: bool) -> Option<String> {
     let key = match error {
-        // Only a real request can lack its proof of possession.
-        IssueTokenError::Scope(_) | IssueTokenError::MissingBinding(_) => return None,
+        // Only a real request can lack its proof of possession, or wait for hooks.
+        IssueTokenError::Scope(_) | IssueTokenError::MissingBinding(_) | IssueTokenError::HooksPending(_) => {
+            return None;
+        }
+        IssueTokenError::ClientAccessDenied(ClientAccessDenial { rule: Some(decision), .. }) => {
+            return Some(describe_decision(lang, decision));
+        }
         IssueTokenError::ClientSuspended => "policy-explain-suspended-application",
         IssueTokenError::GrantTypeNotAllowed(_) if for_user => "policy-explain-no-users",
         IssueTokenError::GrantTypeNotAllowed(_) | IssueTokenError::PublicClient => "policy-explain-not-itself",
@@ -82,6 +89,8 @@ pub(crate) fn denial_message(lang: Lang, error: &IssueTokenError, for_user: bool
             AccessBlocker::TemporaryPassword => "policy-explain-password",
             AccessBlocker::AupUnsigned => "policy-explain-unsigned",
             AccessBlocker::ProfileIncomplete => "policy-explain-profile",
+            AccessBlocker::HookPending => "audit-action-hook",
+            AccessBlocker::DeniedByRule => "user-failure-rule",
         },
     };
     Some(lang.text(key))
@@ -169,6 +178,17 @@ fn build_decision(
     let grant_type = default_grant(&client.row, user.is_some());
     let preview = PreviewRequest { client, user, grant_type, scopes: scopes.as_ref(), expires_in: None };
     let TokenExplanation { outcome, scopes, .. } = explain(view, &realm, &preview)?;
+    let decisions = match (&outcome, user) {
+        (Ok(granted), Some(user)) => {
+            let (subject, target) = (
+                UserAuthentication::with_password(user, false),
+                RuleTarget { client, audiences: &[], scopes: granted },
+            );
+            sign_in_rule::explain(view, &realm, subject, Some(target), &request.caller)?
+        }
+        _ => Vec::new(),
+    };
+    let is_denied_by_rule = matches!(RuleOutcome::combine(&decisions), RuleOutcome::Denied | RuleOutcome::Failed(_));
     let denial = match (&outcome, user) {
         (Err(error), _) => denial_message(lang, error, user.is_some()),
         (Ok(_), Some(user)) => {
@@ -178,6 +198,7 @@ fn build_decision(
     };
     let (tone, key) = match &outcome {
         Err(_) => ("bad", "policy-explain-no-token"),
+        Ok(_) if is_denied_by_rule => ("bad", "policy-explain-no-token"),
         Ok(_) if denial.is_some() => ("bad", "policy-explain-proxy"),
         Ok(granted) if granted.is_empty() => ("bad", "policy-explain-nothing"),
         Ok(granted) if granted.len() < scopes.len() => ("warn", "policy-explain-some"),
@@ -187,7 +208,10 @@ fn build_decision(
         Err(IssueTokenError::ClientAccessDenied(denial)) => Some(&*denial.client),
         _ => (client.row.restrict_access && user.is_some()).then_some(client),
     };
-    let mut lines = Vec::new();
+    let mut lines: Vec<_> = decisions
+        .iter()
+        .map(|decision| (to_tone(decision.outcome), plain(&describe_decision(lang, decision))))
+        .collect();
     if let Some(restricted) = restricted {
         lines.extend(describe_restriction(lang, reader, restricted)?.into_iter().map(|line| ("info", line)));
     }

@@ -1,5 +1,5 @@
 //! Access control pages: scope policies shown as sentences, scopes, token exchange policies and the explanation of
-//! scope decisions; also application roles and Cedar policies.
+//! scope decisions; also application roles, Cedar policies, sign-in rules and hooks.
 
 mod application_role;
 mod application_roles;
@@ -9,6 +9,8 @@ mod detail;
 mod exchange_policies;
 mod exchange_policy;
 mod explain;
+mod hook;
+mod hooks;
 mod html;
 mod list;
 mod policy_text;
@@ -23,8 +25,11 @@ mod scope_policy_edit;
 mod scope_policy_form;
 mod scope_usage;
 mod scopes;
+mod sign_in_rules;
 pub(crate) mod tabs;
 
+#[cfg(test)]
+mod extensions_test;
 #[cfg(test)]
 mod limits_test;
 #[cfg(test)]
@@ -59,5 +64,10 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
         Route::get("/access/policies", cedar::editor::show),
         Route::post("/access/policies", cedar::save::submit),
         Route::get("/access/policies/try", cedar::trial::show),
+        Route::get("/access/sign-in-rules", sign_in_rules::show),
+        Route::post("/access/sign-in-rules", sign_in_rules::submit),
+        Route::get("/access/hooks", hooks::show),
+        Route::get("/access/hook", hook::show),
+        Route::post("/access/hook", hook::submit),
     ]
 }

@@ -10,6 +10,8 @@ pub(crate) enum AccessTab {
     ExchangePolicies,
     Explain,
     CedarPolicies,
+    SignInRules,
+    Hooks,
 }
 
 /// A tab's URL and label, and whether it is the current tab.
@@ -22,6 +24,8 @@ pub(crate) fn tabs(lang: Lang, current: AccessTab) -> Vec<TabLink> {
         (AccessTab::Scopes, "/access/scopes", "policy-tab-scopes"),
         (AccessTab::ExchangePolicies, "/access/exchange", "policy-tab-exchange"),
         (AccessTab::CedarPolicies, "/access/policies", "app-policies-title"),
+        (AccessTab::SignInRules, "/access/sign-in-rules", "sign-in-rules-title"),
+        (AccessTab::Hooks, "/access/hooks", "hooks-title"),
         (AccessTab::Explain, "/access/why", "policy-tab-explain"),
     ];
     tabs.map(|(tab, href, key)| (href.to_owned(), lang.text(key), tab == current)).into()

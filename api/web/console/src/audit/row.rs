@@ -12,12 +12,14 @@ use super::formatter::EventFormatter;
 use super::rejections::RejectedAttempts;
 
 /// The required actions that can interrupt a sign-in, each with its message key.
-const REQUIRED_ACTIONS: [(AccessBlocker, &str); 5] = [
+const REQUIRED_ACTIONS: [(AccessBlocker, &str); 7] = [
     (AccessBlocker::FactorNotVerified, "audit-action-verify-factor"),
     (AccessBlocker::FactorMissing, "audit-action-add-factor"),
     (AccessBlocker::TemporaryPassword, "audit-action-password"),
     (AccessBlocker::AupUnsigned, "audit-action-aup"),
     (AccessBlocker::ProfileIncomplete, "audit-action-profile"),
+    (AccessBlocker::HookPending, "audit-action-hook"),
+    (AccessBlocker::DeniedByRule, "user-failure-rule"),
 ];
 
 pub(crate) struct AuditEventRow {

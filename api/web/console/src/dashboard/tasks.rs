@@ -85,6 +85,13 @@ pub(super) fn pending_decisions(view: &View<'_>, request: &AuthenticatedRequest)
                 .with_icon("info", "user"),
         );
     }
+    if waiting.certificates != 0 {
+        let message = lang.with("certificate-requests-count", "count", waiting.certificates);
+        tasks.push(
+            AdminTask::new(message, String::new(), "/requests/certificates", lang.text("overview-review"))
+                .with_icon("info", "user"),
+        );
+    }
     if waiting.claims != 0 {
         let message = lang.with("overview-claims", "count", waiting.claims);
         let detail = lang.text("overview-claims-detail");

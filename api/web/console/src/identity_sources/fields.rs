@@ -102,6 +102,7 @@ pub(super) const LABEL_KEYS: &[&str] = &[
     "source-set-authn-contexts",
     "source-set-single-logout",
     "source-set-assurance-from",
+    "source-set-home-organization-from",
     "source-set-registrars",
     "source-set-blocked-idps",
     "source-set-idp-rules",

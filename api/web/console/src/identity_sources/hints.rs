@@ -42,6 +42,7 @@ const EXAMPLES: &[(&SourceSetting, &str)] = &[
     (source_setting::PROFILE, "email=mail"),
     (source_setting::ATTRIBUTES, "department=ou|lower"),
     (source_setting::ASSURANCE_FROM, "eduperson_assurance"),
+    (source_setting::HOME_ORGANIZATION_FROM, "schac_home_organization"),
     (source_setting::GROUPS_INCLUDE, "physics.*"),
     (source_setting::GROUPS_EXCLUDE, ".*-test"),
     (source_setting::GROUP_MAP, "it-staff=operations/admins"),

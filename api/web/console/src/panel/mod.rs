@@ -23,7 +23,7 @@ use woad_ui::{expiry_date, page};
 
 pub(crate) use domain::{error_message, query, to_outcome, transact};
 pub(crate) use paging::paginate;
-pub(crate) use parts::{ActionButton, PanelForm, PanelPart, TableCell, build_table};
+pub(crate) use parts::{ActionButton, PanelForm, PanelPart, TRIAL_FIELD, TableCell, build_table};
 pub(crate) use report_table::{cell_text, complete_report, display_cell, run_report, run_report_page, visible_columns};
 
 /// The content of a generic page.
@@ -48,6 +48,8 @@ struct PanelPage {
     csrf: String,
     signed_in_user_id: String,
     panel: Panel,
+    /// The tabs of the access section, if the page is one of them.
+    tabs: Vec<(String, String, bool)>,
 }
 
 impl Panel {
@@ -61,10 +63,16 @@ impl Panel {
         columns.map(|parts| parts.chunk_by(is_same_card).collect()).collect()
     }
 
-    pub(crate) async fn render(
+    pub(crate) async fn render(self, request: &AuthenticatedRequest, nav: MenuSection) -> Result<Response, PageError> {
+        self.render_with_tabs(request, nav, Vec::new()).await
+    }
+
+    /// Renders the page under the header of the access section, unless `tabs` is empty.
+    pub(crate) async fn render_with_tabs(
         mut self,
         request: &AuthenticatedRequest,
         nav: MenuSection,
+        tabs: Vec<(String, String, bool)>,
     ) -> Result<Response, PageError> {
         for part in self.parts.iter_mut().chain(&mut self.side_parts) {
             if let PanelPart::Form(form) = part {
@@ -79,6 +87,7 @@ impl Panel {
             csrf,
             signed_in_user_id: request.user_id().to_string(),
             panel: self,
+            tabs,
         };
         Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
     }

@@ -7,6 +7,8 @@ use woad_ui::input::FormInput;
 
 /// The maximum number of rows shown in a table.
 const MAX_ROWS: usize = 100;
+/// The field that a form's trial button submits.
+pub(crate) const TRIAL_FIELD: &str = "trial";
 
 /// A form that consists of a single button.
 pub(crate) struct ActionButton {
@@ -66,6 +68,8 @@ pub(crate) struct PanelForm {
     pub(crate) hidden_fields: Vec<(&'static str, String)>,
     pub(crate) inputs: Vec<FormInput>,
     pub(crate) submit: String,
+    /// The label of a second button, which tries the input without saving it.
+    pub(crate) trial: Option<String>,
 }
 
 impl PanelForm {
@@ -78,7 +82,12 @@ impl PanelForm {
             };
             inputs = inputs.into_iter().map(refill).collect();
         }
-        Self { hidden_fields: vec![(ACTION_FIELD, action.to_owned())], inputs, submit: request.lang().text(submit) }
+        Self {
+            hidden_fields: vec![(ACTION_FIELD, action.to_owned())],
+            inputs,
+            submit: request.lang().text(submit),
+            trial: None,
+        }
     }
 
     pub(crate) fn with_hidden(mut self, name: &'static str, value: impl Into<String>) -> Self {

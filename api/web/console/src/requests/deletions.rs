@@ -63,7 +63,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Deletio
             name: display_name(&user.row),
             user_name: user.row.user_name.clone(),
             since: format_date(lang, deletion.created_ms),
-            can_decide: access::can_decide_deletion(view, request.realm(), user.key.1, &request.caller)?,
+            can_decide: access::can_decide_request(view, request.realm(), user.key.1, &request.caller)?,
         });
     }
     let layout = request.layout(view, MenuSection::Requests)?;

@@ -1,5 +1,6 @@
 //! `/requests`: approvers decide registration requests and invite users, and group managers decide group requests.
 
+mod certificates;
 mod deletions;
 mod groups;
 pub(crate) mod invitations;
@@ -14,6 +15,8 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
         Route::post("/requests", registrations::approve_reject::submit),
         Route::get("/requests/{id}", registrations::detail::show),
         Route::post("/requests/{id}", registrations::detail::submit),
+        Route::get(certificates::PATH, certificates::show),
+        Route::post(certificates::PATH, certificates::submit),
         Route::get(deletions::PATH, deletions::show),
         Route::post(deletions::PATH, deletions::submit),
         Route::get("/requests/groups", groups::show),

@@ -13,15 +13,17 @@ pub(crate) enum RequestsTab {
     Invitations,
     InvitationLinks,
     Deletions,
+    Certificates,
 }
 
 impl RequestsTab {
-    const ALL: [(Self, &'static str, &'static str); 5] = [
+    const ALL: [(Self, &'static str, &'static str); 6] = [
         (Self::Registrations, "/requests", "requests-registrations"),
         (Self::Groups, "/requests/groups", "requests-groups"),
         (Self::Invitations, "/requests/invitations", "requests-invitations"),
         (Self::InvitationLinks, "/requests/invitation-links", "invite-links"),
         (Self::Deletions, "/requests/deletions", "deletions-tab"),
+        (Self::Certificates, "/requests/certificates", "account-certificates"),
     ];
 
     const fn pending_count(self, counts: &PendingCounts) -> usize {
@@ -31,6 +33,7 @@ impl RequestsTab {
             Self::Invitations => counts.claims,
             Self::InvitationLinks => 0,
             Self::Deletions => counts.deletions,
+            Self::Certificates => counts.certificates,
         }
     }
 }
@@ -60,7 +63,7 @@ pub(crate) fn build_tabs(
     let can_read_users = request.has_permission(view, Permission::ReadUsers)?;
     Ok(RequestsTab::ALL
         .into_iter()
-        .filter(|(tab, ..)| can_read_users || *tab != RequestsTab::Deletions)
+        .filter(|(tab, ..)| can_read_users || !matches!(tab, RequestsTab::Deletions | RequestsTab::Certificates))
         .map(to_tab)
         .collect())
 }

@@ -202,6 +202,7 @@ const SECTIONS: &[SettingsSection] = &[
                 "settings-session-lifetime-hint",
                 SettingKind::Duration,
             ),
+            setting("view_as_user_minutes", "settings-user-view", "settings-user-view-hint", SettingKind::Number),
         ]),
     },
     SettingsSection { name: "fields", title: "settings-fields", content: SectionContent::ProfileRequirements },
@@ -212,6 +213,12 @@ const SECTIONS: &[SettingsSection] = &[
         content: SectionContent::Settings(&[
             setting("mail_language", "settings-email-language", "settings-email-language-hint", SettingKind::Language),
             setting("hold_emails", "settings-hold-emails", "settings-hold-emails-hint", SettingKind::Checkbox),
+            setting(
+                "certificate_emails",
+                "settings-certificate-emails",
+                "settings-certificate-emails-hint",
+                SettingKind::Checkbox,
+            ),
         ]),
     },
     SettingsSection {

@@ -13,6 +13,9 @@ mod list_row;
 mod profile;
 mod role_labels;
 mod status;
+mod view;
+#[cfg(test)]
+mod view_test;
 
 #[cfg(test)]
 mod list_test;
@@ -40,6 +43,8 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
         Route::post("/people/{id}", detail::submit),
         Route::get("/people/{id}/profile", profile::show),
         Route::post("/people/{id}/profile", profile::submit),
+        Route::post("/people/{id}/view", view::start),
+        Route::post(woad_http::page::STOP_USER_VIEW_PATH, view::stop),
     ]
 }
 

@@ -4,6 +4,7 @@ use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::Read as _;
+use woad_enrolment::certificate_request::{self, CertificateRequestView};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::authentication::signin;
@@ -25,6 +26,10 @@ struct CertificatesPage {
     certificates: Vec<IdentityRow>,
     /// Whether this browser's certificate can be linked.
     can_link: bool,
+    /// The user's pending link requests; `None` if the cluster does not support them yet.
+    requests: Option<Vec<CertificateRequestView>>,
+    /// The name of the realm's online CA.
+    online_ca: Option<String>,
     ssh_keys: Vec<IdentityRow>,
 }
 
@@ -45,6 +50,10 @@ pub(crate) async fn render(request: &AuthenticatedRequest, error: Option<String>
             error: error.clone(),
             certificates: identity_rows::list_certificates(request.lang(), user, view.now()),
             can_link: signin::accepts_certificates(view) && certificate::certificate_host(&request.page).is_some(),
+            requests: certificate_request::is_available(view)
+                .then(|| certificate_request::list_for_user(view, request.realm(), request.user_id(), &request.caller))
+                .transpose()?,
+            online_ca: super::online_ca::find_connector(request, view)?.map(|ca| ca.source().display_name().to_owned()),
             ssh_keys: identity_rows::list_ssh_keys(request.lang(), user),
         })
     });

@@ -38,7 +38,14 @@ pub(super) fn list_linked_accounts(lang: Lang, user: &User) -> Vec<IdentityRow> 
 
 pub(super) fn list_certificates(lang: Lang, user: &User, now: Timestamp) -> Vec<IdentityRow> {
     let has_several = user.certificates.len() > 1;
-    user.certificates.iter().map(|identity| certificate_row(lang, identity, has_several, now)).collect()
+    let to_row = |identity: &Certificate| {
+        let mut row = certificate_row(lang, identity, has_several, now);
+        let proxy_end = (now.0 < identity.proxy_expires_ms)
+            .then(|| woad_ui::time_format::format_date_time(lang, identity.proxy_expires_ms).text);
+        row.details.extend(proxy_end.map(|end| (lang.text("proxy-stored-until"), end)));
+        row
+    };
+    user.certificates.iter().map(to_row).collect()
 }
 
 pub(super) fn list_ssh_keys(lang: Lang, user: &User) -> Vec<IdentityRow> {

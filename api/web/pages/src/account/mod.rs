@@ -1,5 +1,6 @@
 //! `/account`: the pages on which users manage their profile, sign-in methods, tokens and groups.
 
+pub(crate) mod certificate_request;
 mod certificates;
 mod deletion;
 mod email;
@@ -11,6 +12,7 @@ mod join_group;
 mod leave_group;
 mod legacy_revoke_consent;
 mod linked_accounts;
+pub(crate) mod online_ca;
 mod page_layout;
 mod password;
 mod profile;

@@ -22,6 +22,7 @@ fn success_message(request: &AuthenticatedRequest) -> Option<FlashMessage> {
         "rules" => "account-done-aup",
         "asked" => "groups-done-asked",
         "withdrawn" => "groups-done-revoked",
+        "read-only" => return Some(FlashMessage::failure(request.lang().text("user-view-blocked"))),
         _ => return None,
     };
     Some(FlashMessage::success(request.lang().text(key)))

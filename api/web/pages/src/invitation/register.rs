@@ -3,11 +3,12 @@
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{Freshness, TxDecision, View};
+use woad_connectors::hooks::HookClient;
 use woad_enrolment::email::LinkRandomness;
 use woad_enrolment::invitation::{
     self, InviteeRegistrationError, InviteeRegistrationOutcome, RegistrationIds, ResolvedInvitation,
 };
-use woad_enrolment::registration::{CreateAccountError, NewRegistration};
+use woad_enrolment::registration::{CreateAccountError, NewRegistration, SubmitRegistrationError};
 use woad_http::page::PageErrorKind;
 use woad_identity::authentication::password_reset_link;
 use woad_identity::opaque_token::TokenHash;
@@ -22,7 +23,9 @@ use crate::login::provider::start::sign_in_url_for;
 use crate::message::{self, PageMessage};
 use crate::page;
 use crate::page_request::PageRequest;
-use crate::register::{RegistrationFormSpec, RegistrationSubmission, is_suspected_bot, providers, to_form_errors};
+use crate::register::{
+    RegistrationFormSpec, RegistrationSubmission, describe_hook_rejection, is_suspected_bot, providers, to_form_errors,
+};
 
 /// Leads a new member to their first password or, if their account needs none, to their provider.
 async fn continue_as_member(
@@ -66,7 +69,7 @@ pub(super) async fn register(
             return render(page_request, invite, StatusCode::BAD_REQUEST, Some(error), FormErrors::empty()).await;
         }
     };
-    let registration = match RegistrationSubmission::parse(page_request, &form_spec) {
+    let mut registration = match RegistrationSubmission::parse(page_request, &form_spec) {
         Ok(RegistrationSubmission(registration)) => NewRegistration { upstream_account, ..registration },
         Err(errors) => return render(page_request, invite, StatusCode::BAD_REQUEST, None, errors).await,
     };
@@ -80,11 +83,25 @@ pub(super) async fn register(
     };
     let randomness = LinkRandomness::new(page_request.random()?, page_request.random()?);
     let caller = page_request.call.caller(None);
-    let result = page_request.transact(|tx| {
-        let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
-        Ok(invitation::register(tx, &realm, token, &registration, ids, &randomness, &caller)?.map(Some))
-    });
-    match result.await?.ok_or_else(|| page_request.fail(PageErrorKind::Stale))? {
+    let mut hooks = HookClient::new(&page_request.services, &page_request.call.context);
+    let result = loop {
+        let result = page_request.transact(|tx| {
+            let Some(realm) = realm::get(tx, &page_request.call.realm.key)? else {
+                return Ok(TxDecision::NoWrite(None));
+            };
+            Ok(invitation::register(tx, &realm, token, &registration, ids, &randomness, &caller)?.map(Some))
+        });
+        let result = result.await?.ok_or_else(|| page_request.fail(PageErrorKind::Stale))?;
+        let Err(InviteeRegistrationError::InvalidForm(SubmitRegistrationError::HooksPending(query))) = &result else {
+            break result;
+        };
+        if let Err(rejection) = hooks.ask(query).await {
+            let (status, text) = describe_hook_rejection(lang, rejection);
+            return render(page_request, invite, status, Some(text), FormErrors::empty()).await;
+        }
+        registration.hook_answers = hooks.answers().clone();
+    };
+    match result {
         Ok(InviteeRegistrationOutcome::Admitted) => {
             let response = continue_as_member(page_request, &registration, &randomness).await?;
             Ok(providers::discard_identity(page_request, response))

@@ -1,5 +1,6 @@
 //! `/login`: username and password on one page, and a page for each action that may be required after that.
 
+mod admission;
 mod after_password_link;
 mod attempt;
 mod aup;
@@ -11,6 +12,7 @@ mod redirect;
 mod show;
 mod submit;
 
+pub(crate) use admission::{check as check_admission, render_hook_rejection};
 pub(crate) use after_password_link::sign_in_with_new_password;
 pub(crate) use attempt::{
     begin_attempt, new_session, record_credential_failure, record_failure, record_progress, record_rejection,

@@ -19,6 +19,7 @@ pub(crate) const fn required_action_path(blocker: AccessBlocker) -> &'static str
         AccessBlocker::TemporaryPassword => "/login/password",
         AccessBlocker::AupUnsigned => "/login/rules",
         AccessBlocker::ProfileIncomplete => "/login/profile",
+        AccessBlocker::HookPending | AccessBlocker::DeniedByRule => super::admission::PATH,
         // The user can do nothing about these, and no sign-in is left pending for them.
         AccessBlocker::Suspended | AccessBlocker::Expired | AccessBlocker::Unconfirmed => "/login",
     }

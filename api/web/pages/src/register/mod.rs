@@ -13,7 +13,7 @@ mod verify_email;
 pub(crate) use bot_check::is_suspected_bot;
 pub(crate) use form::{RegistrationForm, RegistrationFormSpec, RegistrationPrefill};
 pub(crate) use show::show;
-pub(crate) use submission::{RegistrationSubmission, to_form_errors};
+pub(crate) use submission::{RegistrationSubmission, describe_hook_rejection, to_form_errors};
 pub(crate) use submit::submit;
 pub(crate) use verify_email::{show as show_confirmation, submit as confirm};
 

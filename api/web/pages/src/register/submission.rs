@@ -1,5 +1,7 @@
 //! A submitted registration form, and its validation errors.
 
+use http::StatusCode;
+use woad_connectors::hooks::HookRejection;
 use woad_enrolment::registration::NewRegistration;
 use woad_identity::GroupId;
 use woad_identity::realms::realm::{FieldRequirement, ProfileField};
@@ -99,5 +101,14 @@ pub(crate) fn to_form_errors(
             (None, FormErrors::single(field, lang.text(key)))
         }
         None => (Some(lang.text(message_key)), FormErrors::empty()),
+    }
+}
+
+/// Returns the status and the message for a form that the realm's registration hooks have not admitted.
+pub(crate) fn describe_hook_rejection(lang: Lang, rejection: HookRejection) -> (StatusCode, String) {
+    match rejection {
+        HookRejection::Denied(text) if text.is_empty() => (StatusCode::FORBIDDEN, lang.text("admission-denied")),
+        HookRejection::Denied(text) => (StatusCode::FORBIDDEN, text),
+        _ => (StatusCode::SERVICE_UNAVAILABLE, lang.text("common-busy")),
     }
 }

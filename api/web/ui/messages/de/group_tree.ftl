@@ -244,3 +244,5 @@ group-name-not-migrated = Diese Gruppe lässt sich umbenennen oder verschieben, 
 group-name-reserved = Eine Einstellung oder Richtlinie verweist auf eine fehlende Gruppe dieses Namens. Wählen Sie einen anderen Namen oder fragen Sie die Administration.
 group-name-in-policy = Die Richtlinie einer Anwendung nennt diese Gruppe oder eine Untergruppe. Bitten Sie die Administration, sie umzubenennen oder zu verschieben.
 group-name-is-id = Dieser Name ist die ID einer anderen Gruppe. Wählen Sie einen anderen Namen.
+referrer-sign-in-rule = Anmelderegel { $name }
+referrer-hook = Hook { $name }

@@ -226,3 +226,4 @@ source-set-email-domains = Weitere vertrauenswürdige E-Mail-Domains
 source-duplicate-identifier = Am { $day } hat sich jemand mit einer Kennung angemeldet, die ein anderes Konto in anderer Schreibweise hat. Siehe den Bericht Doppelte Kennungen.
 source-signer-certificate = Das Zertifikat, das die Metadaten signiert, läuft am { $day } ab. Fügen Sie das nächste Zertifikat der Föderation hinzu.
 source-unknown-idp = Eine Zeile dieser Einstellung nennt einen Identitätsanbieter, der nicht in den Metadaten steht: { $setting }.
+source-set-home-organization-from = Heimatorganisation aus

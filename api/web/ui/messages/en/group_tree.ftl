@@ -244,3 +244,5 @@ group-name-not-migrated = This group can be renamed or moved once the operators 
 group-name-reserved = A setting or policy refers to a missing group of this name. Choose another name, or ask an administrator.
 group-name-in-policy = An application’s policy names this group or a subgroup. Ask an administrator to rename or move it.
 group-name-is-id = This name is the ID of another group. Choose another name.
+referrer-sign-in-rule = sign-in rule { $name }
+referrer-hook = hook { $name }

@@ -226,3 +226,4 @@ source-set-email-domains = Additional trusted email domains
 source-duplicate-identifier = On { $day }, a user signed in with an identifier that another account has in another spelling. See the report Duplicate identifiers.
 source-signer-certificate = The certificate that signs the metadata expires on { $day }. Add the federation’s next certificate.
 source-unknown-idp = A line of this setting names an identity provider that is not in the metadata: { $setting }.
+source-set-home-organization-from = Home organisation attribute

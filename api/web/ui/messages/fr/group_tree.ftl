@@ -244,3 +244,5 @@ group-name-not-migrated = Ce groupe pourra être renommé ou déplacé une fois 
 group-name-reserved = Un paramètre ou une politique fait référence à un groupe manquant de ce nom. Choisissez un autre nom ou contactez un administrateur.
 group-name-in-policy = La politique d’une application nomme ce groupe ou un sous-groupe. Demandez à un administrateur de le renommer ou de le déplacer.
 group-name-is-id = Ce nom est l’identifiant d’un autre groupe. Choisissez un autre nom.
+referrer-sign-in-rule = règle de connexion { $name }
+referrer-hook = hook { $name }

@@ -226,3 +226,4 @@ source-set-email-domains = Autres domaines de messagerie de confiance
 source-duplicate-identifier = Le { $day }, un utilisateur s’est connecté avec un identifiant qu’un autre compte possède sous une autre graphie. Voir le rapport Identifiants en double.
 source-signer-certificate = Le certificat qui signe les métadonnées expire le { $day }. Ajoutez le prochain certificat de la fédération.
 source-unknown-idp = Une ligne de ce paramètre désigne un fournisseur d’identité absent des métadonnées : { $setting }.
+source-set-home-organization-from = Organisation d’origine tirée de

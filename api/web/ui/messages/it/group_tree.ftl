@@ -244,3 +244,5 @@ group-name-not-migrated = Il gruppo potrà essere rinominato o spostato al termi
 group-name-reserved = Un’impostazione o un criterio fa riferimento a un gruppo mancante con questo nome. Occorre un altro nome o un amministratore.
 group-name-in-policy = Il criterio di un’applicazione nomina questo gruppo o un sottogruppo. Solo un amministratore può rinominarlo o spostarlo.
 group-name-is-id = Questo nome è l’ID di un altro gruppo. Occorre un altro nome.
+referrer-sign-in-rule = regola di accesso { $name }
+referrer-hook = hook { $name }

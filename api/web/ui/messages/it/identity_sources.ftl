@@ -226,3 +226,4 @@ source-set-email-domains = Altri domini email attendibili
 source-duplicate-identifier = Il { $day } un utente ha effettuato l’accesso con un identificatore che un altro account ha in un’altra grafia. Vedi il report Identificatori duplicati.
 source-signer-certificate = Il certificato che firma i metadati scade il { $day }. Aggiungi il prossimo certificato della federazione.
 source-unknown-idp = Una riga di questa impostazione indica un provider di identità assente dai metadati: { $setting }.
+source-set-home-organization-from = Organizzazione di appartenenza da

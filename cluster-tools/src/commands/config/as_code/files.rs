@@ -86,7 +86,7 @@ fn build_item(section: ConfigSection, name: &str, raw_fields: ItemFields, dir: &
     let mut secrets = BTreeMap::new();
     for (field, value) in raw_fields {
         match resolve_reference(&value, dir)? {
-            Some(text) if matches!(section, ConfigSection::Clients | ConfigSection::IdentitySources) => {
+            Some(text) if section.has_secrets() => {
                 secrets.insert(field, Secret(text.trim_end_matches(['\r', '\n']).to_owned().into()));
             }
             text => drop(fields.insert(field, text.map_or(value, |text| text.as_str().into()))),
@@ -99,6 +99,8 @@ fn build_item(section: ConfigSection, name: &str, raw_fields: ItemFields, dir: &
                 | ConfigSection::ApplicationPolicies
                 | ConfigSection::ClientClaims
                 | ConfigSection::ScopeClaims
+                | ConfigSection::SignInRules
+                | ConfigSection::ClientSignInRules
         );
     Ok(DesiredItem { section, name: name.to_owned(), fields: (!is_none).then_some(fields), secrets, fingerprint: None })
 }

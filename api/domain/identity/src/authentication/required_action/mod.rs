@@ -8,9 +8,11 @@
 //! Anything that revokes a user's access also invalidates their pending sign-ins.
 
 mod add_factor;
+mod admission;
 mod choose_password;
 mod complete_profile;
 mod finish;
+mod pass_hooks;
 mod record;
 mod sign_aup;
 mod step_up;
@@ -28,6 +30,7 @@ pub use add_factor::{
 pub use choose_password::{ChosenPassword, choose_password, load_temporary_password};
 pub use complete_profile::{CompleteProfileError, complete_profile, missing_fields};
 pub use finish::finish;
+pub use pass_hooks::{AdmissionStep, PassHooksError, discard, pass_hooks};
 pub use record::{PendingSignIn, PendingSignIns, SignInPurpose};
 pub use sign_aup::{SignAupStepError, sign_aup};
 pub use step_up::{StepUpError, step_up};
@@ -35,6 +38,7 @@ pub use trust_device::{use_trusted_device, verify_factor_and_trust};
 pub use validation::{InvalidPendingSignInError, LivePendingSignIn, validate};
 pub use verify_factor::{PresentedFactor, VerifyFactorStepError, verify_factor};
 
+pub(crate) use admission::or_admission_step;
 pub(crate) use record::create;
 
 /// How long a user has for each step, in ms: enough to think of a password or to fetch a phone.

@@ -40,6 +40,15 @@ pub struct PendingSignIn {
     /// The token hash of the trusted device on which the second factor was skipped; empty if it was not skipped.
     #[prost(bytes = "vec", tag = "9")]
     pub trusted_device: Vec<u8>,
+    /// The sign-in hooks that have admitted the user.
+    #[prost(string, repeated, tag = "10")]
+    pub passed_hooks: Vec<String>,
+    /// The hook to whose external step the browser was sent; empty if there is none.
+    #[prost(string, tag = "11")]
+    pub step_hook: String,
+    /// The hash of the state with which the browser must return from that step.
+    #[prost(bytes = "vec", tag = "12")]
+    pub step_state: Vec<u8>,
 }
 
 /// The result that a pending sign-in must achieve.
@@ -79,6 +88,11 @@ impl PendingSignIn {
     /// Returns the authentication methods that the user has passed so far.
     pub(super) fn methods(&self) -> Result<Vec<Amr>, AbortError> {
         self.evidence.iter().map(AuthenticationEvidence::amr).collect()
+    }
+
+    /// Returns the authentication context class that an upstream provider asserted; empty if there is none.
+    pub(super) fn upstream_acr(&self) -> &str {
+        self.evidence.iter().find_map(|evidence| evidence.upstream.as_ref()).map_or("", |upstream| &upstream.acr)
     }
 
     /// Returns the user's ID.

@@ -55,6 +55,8 @@ pub fn use_trusted_device(
     let is_step_up = !pending.record.session.is_empty();
     if pending.required_action != Some(AccessBlocker::FactorNotVerified)
         || is_step_up
+        // A sign-in rule requires the factor although the device is trusted.
+        || pending.record.trusted_device == device.as_bytes()
         || !trusted_device::can_skip_factor(tx, &pending.user, device.as_bytes())?
     {
         return fail(InvalidPendingSignInError);

@@ -2,6 +2,7 @@
 
 use raft_store_core::{AbortError, Read, Revision, StoredRecord};
 
+use super::admission::or_admission_step;
 use super::record::{PendingSignIn, PendingSignIns, SignInPurpose};
 use crate::RecordKey as _;
 use crate::authentication::factor::{self, UserFactors};
@@ -10,8 +11,9 @@ use crate::authentication::trusted_device;
 use crate::ids::RealmId;
 use crate::mutant::Mutant;
 use crate::opaque_token::TokenHash;
-use crate::realms::realm::RealmNotBefore;
+use crate::realms::realm::{self, RealmNotBefore};
 use crate::restore;
+use crate::tokens::token::UserAuthentication;
 use crate::users::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::users::user::{self, UserNotBefore, Users};
 
@@ -91,5 +93,8 @@ pub fn validate(
     let is_trusted = trusted_device::can_skip_factor(read, &user, &record.trusted_device)?;
     let required_action = access_blocker::find_on_device(read, &user, &methods, is_trusted)?
         .or(needs_factor.then_some(AccessBlocker::FactorMissing));
+    let Some(settings) = realm::get(read, realm)? else { return Ok(Err(InvalidPendingSignInError)) };
+    let subject = UserAuthentication { user: id, amr: &methods, upstream_acr: record.upstream_acr() };
+    let required_action = or_admission_step(required_action, read, &settings, subject, &record.passed_hooks)?;
     Ok(Ok(LivePendingSignIn { user, required_action, record }))
 }

@@ -11,6 +11,7 @@ mod record;
 mod terminate;
 mod upstream_evidence;
 mod upstream_saml_logout;
+pub mod user_view;
 mod validation;
 
 #[cfg(test)]
@@ -22,7 +23,9 @@ pub use acr::Acr;
 pub use create::{MAX_SESSIONS, SessionParams};
 pub use list::SessionId;
 pub(crate) use list::list;
-pub use record::{Amr, AuthenticationEvidence, SamlIdpSession, Session, Sessions, SessionsByUser, SessionsOfUser};
+pub use record::{
+    Amr, AuthenticationEvidence, SamlIdpSession, Session, Sessions, SessionsByUser, SessionsOfUser, UserView,
+};
 pub use terminate::{SessionNotFoundError, revoke_all_access, sign_out, terminate};
 pub use upstream_evidence::UpstreamEvidence;
 pub(crate) use upstream_saml_logout::SamlNameIds;

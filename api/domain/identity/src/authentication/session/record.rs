@@ -178,6 +178,9 @@ pub struct Session {
     /// The token hash of the trusted device on which the second factor was skipped; empty if it was not skipped.
     #[prost(bytes = "vec", tag = "14")]
     pub trusted_device: Vec<u8>,
+    /// The other user whose pages the session's user is viewing, if any.
+    #[prost(message, optional, tag = "15")]
+    pub user_view: Option<UserView>,
 }
 
 impl Session {
@@ -281,5 +284,22 @@ impl RecordSet for SessionsOfUser {
     const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::SESSIONS_BY_USER);
     fn prefixes(key: &(RealmId, TokenHash), row: &Session) -> Vec<(RealmId, UserId)> {
         SessionsByUser::keys(key, row)
+    }
+}
+
+/// The view that a session has started.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct UserView {
+    /// The viewed user's ID.
+    #[prost(bytes = "vec", tag = "1")]
+    pub user: Vec<u8>,
+    /// The end of the view, cluster time in ms.
+    #[prost(uint64, tag = "2")]
+    pub expires_ms: u64,
+}
+
+impl UserView {
+    pub(crate) fn user_id(&self) -> Result<UserId, AbortError> {
+        <[u8; 16]>::try_from(self.user.as_slice()).map(UserId).map_err(|_| AbortError::corrupt("viewed user"))
     }
 }

@@ -54,6 +54,16 @@ impl LiveSession {
         Ok(Self { hash, row, user, amr })
     }
 
+    /// Returns the time at which a [view as another user](super::user_view) ends, if this stands for one.
+    #[must_use]
+    pub fn user_view_end(&self) -> Option<Timestamp> {
+        self.row
+            .user_view
+            .as_ref()
+            .filter(|_| self.row.user != self.user.key.1.0)
+            .map(|view| Timestamp(view.expires_ms))
+    }
+
     /// Returns the session's public ID.
     #[must_use]
     pub fn id(&self) -> SessionId {

@@ -6,8 +6,10 @@ use super::device_cookie::DeviceToken;
 use super::last_login;
 use super::outcome::{NewSession, SignInContext, SignInProgress, start_session_or_pending};
 use crate::access::Caller;
+use crate::authentication::required_action::or_admission_step;
 use crate::ids::RealmId;
 use crate::realms::realm::Realms;
+use crate::tokens::token::UserAuthentication;
 use crate::users::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::users::user::{self, CertificateIdentity, Users};
 use crate::{RecordKey as _, TxResult, fail};
@@ -101,6 +103,8 @@ pub fn with_certificate(
     let id = user.id();
     let previous_login = last_login::last_login(tx, &realm.key, id)?;
     let required_action = access_blocker::find_in_realm(tx, &realm.row, &user, AccessMethod::Certificate)?;
+    let subject = UserAuthentication { user: id, amr: &new.params.amr, upstream_acr: "" };
+    let required_action = or_admission_step(required_action, tx, realm, subject, &[])?;
     if required_action.is_none() {
         last_login::record_login(tx, &realm.key, id)?;
     }

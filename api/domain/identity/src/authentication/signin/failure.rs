@@ -29,10 +29,16 @@ pub enum SignInFailure {
     ActionRequired,
     /// There were too many attempts, so this one was not checked.
     Throttled,
+    /// A sign-in rule denied the user.
+    DeniedByRule,
+    /// A hook denied the user.
+    DeniedByHook,
+    /// A hook did not answer properly.
+    HookFailed,
 }
 
 impl SignInFailure {
-    const ALL: [Self; 12] = [
+    const ALL: [Self; 15] = [
         Self::WrongPassword,
         Self::NoPassword,
         Self::PasswordNotAllowed,
@@ -45,6 +51,9 @@ impl SignInFailure {
         Self::SourceUnavailable,
         Self::ActionRequired,
         Self::Throttled,
+        Self::DeniedByRule,
+        Self::DeniedByHook,
+        Self::HookFailed,
     ];
 
     /// Returns the name used in stored records, audit events and the admin API.
@@ -63,6 +72,9 @@ impl SignInFailure {
             Self::SourceUnavailable => "source_unavailable",
             Self::ActionRequired => "action_required",
             Self::Throttled => "throttled",
+            Self::DeniedByRule => "denied_by_rule",
+            Self::DeniedByHook => "denied_by_hook",
+            Self::HookFailed => "hook_failed",
         }
     }
 
@@ -79,7 +91,9 @@ impl From<AccessBlocker> for SignInFailure {
             AccessBlocker::Suspended => Self::Suspended,
             AccessBlocker::Expired => Self::Expired,
             AccessBlocker::Unconfirmed => Self::Unconfirmed,
-            AccessBlocker::FactorNotVerified
+            AccessBlocker::DeniedByRule => Self::DeniedByRule,
+            AccessBlocker::HookPending
+            | AccessBlocker::FactorNotVerified
             | AccessBlocker::TemporaryPassword
             | AccessBlocker::FactorMissing
             | AccessBlocker::AupUnsigned

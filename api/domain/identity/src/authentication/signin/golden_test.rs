@@ -26,6 +26,7 @@ fn record_encodings_are_stable() {
         inherited_sid: "before".into(),
         idp_session: None,
         trusted_device: Vec::new(),
+        user_view: None,
     };
     let attempt =
         AttemptCounter { count: 1, exempt_count: 2, blocked_until_ms: 3, counted_ms: 4, expires_ms: 5, reported: true };

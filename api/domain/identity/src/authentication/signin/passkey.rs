@@ -7,9 +7,11 @@ use super::last_login;
 use super::outcome::{NewSession, SignInContext, SignInProgress, start_session_or_pending};
 use crate::access::{Caller, WriteAccess};
 use crate::authentication::factor::{self, Assertion, PasskeyError};
+use crate::authentication::required_action::or_admission_step;
 use crate::authentication::session::SessionParams;
 use crate::opaque_token::TokenHash;
 use crate::realms::realm::Realms;
+use crate::tokens::token::UserAuthentication;
 use crate::users::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::users::user;
 use crate::{RecordKey as _, TxResult, fail};
@@ -65,6 +67,8 @@ pub fn with_passkey(
     }
     let previous_login = last_login::last_login(tx, &realm.key, id)?;
     let required_action = access_blocker::find_in_realm(tx, &realm.row, &user, AccessMethod::Passkey)?;
+    let subject = UserAuthentication { user: id, amr: &amr, upstream_acr: "" };
+    let required_action = or_admission_step(required_action, tx, realm, subject, &[])?;
     if required_action.is_none() {
         last_login::record_login(tx, &realm.key, id)?;
     }

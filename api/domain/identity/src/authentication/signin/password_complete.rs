@@ -8,7 +8,10 @@ use super::password_begin::{PasswordLocation, SignInAttempt, SignInCandidate};
 use super::{counters, last_login};
 use crate::access::Caller;
 use crate::authentication::password::{self, PasswordHash};
+use crate::authentication::required_action::or_admission_step;
+use crate::authentication::session::Amr;
 use crate::realms::realm::Realms;
+use crate::tokens::token::UserAuthentication;
 use crate::users::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::users::admin_role::{self, Role};
 use crate::users::identity_source;
@@ -120,7 +123,12 @@ pub(crate) fn authenticate(
             return Ok(Err(PasswordSignInError::AdministratorsOnly));
         }
     }
-    let required_action = access_blocker::find_in_realm(tx, &realm.row, &user, access_method)?;
+    let mut required_action = access_blocker::find_in_realm(tx, &realm.row, &user, access_method)?;
+    // For the password grant, the decision about the token applies the rules and hooks.
+    if access_method == AccessMethod::Password {
+        let subject = UserAuthentication { user: id, amr: &[Amr::Password], upstream_acr: "" };
+        required_action = or_admission_step(required_action, tx, realm, subject, &[])?;
+    }
     if let Some(hash) = &proof.rehash {
         password::rehash(tx, &realm.key, id, hash)?;
     }

@@ -6,9 +6,11 @@ use super::device_cookie::DeviceToken;
 use super::last_login;
 use super::outcome::{NewSession, SignInContext, SignInProgress, start_with_evidence};
 use crate::access::Caller;
+use crate::authentication::required_action::or_admission_step;
 use crate::authentication::session::{Amr, AuthenticationEvidence, UpstreamEvidence};
 use crate::ids::SourceId;
 use crate::realms::realm::Realms;
+use crate::tokens::token::UserAuthentication;
 use crate::users::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::users::user::Users;
 use crate::{RecordKey as _, TxResult, fail};
@@ -59,6 +61,8 @@ pub fn with_provider(
     let id = user.id();
     let previous_login = last_login::last_login(tx, &realm.key, id)?;
     let required_action = access_blocker::find_after_proof(tx, &user, &new.params.amr)?;
+    let subject = UserAuthentication { user: id, amr: &new.params.amr, upstream_acr: &sign_in.details.acr };
+    let required_action = or_admission_step(required_action, tx, realm, subject, &[])?;
     if required_action.is_none() {
         last_login::record_login(tx, &realm.key, id)?;
     }

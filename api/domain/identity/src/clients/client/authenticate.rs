@@ -10,6 +10,7 @@ use super::record::{Client, Clients};
 use super::secret::{MAX_SECRET_BYTES, SecretKey};
 use super::secret_use::SecretId;
 use super::used_assertion::{self, UsedAssertions};
+use crate::authentication::hook::HookAnswers;
 use crate::clients::workload::{WorkloadToken, WorkloadTokenError};
 use crate::ids::{ClientId, RealmId};
 use crate::realms::realm::Realms;
@@ -88,6 +89,8 @@ pub struct AuthenticatedClient {
     stored: StoredRecord<Clients>,
     method: AuthMethod,
     possession: ProofOfPossession,
+    /// The answers that hooks have given to this request.
+    hook_answers: HookAnswers,
     /// The secret with which the client authenticated.
     pub(super) secret: Option<SecretId>,
 }
@@ -97,6 +100,16 @@ impl AuthenticatedClient {
     #[must_use]
     pub fn with_possession(self, possession: ProofOfPossession) -> Self {
         Self { possession, ..self }
+    }
+
+    /// Adds the answers that hooks have given to this request.
+    #[must_use]
+    pub fn with_hook_answers(self, hook_answers: HookAnswers) -> Self {
+        Self { hook_answers, ..self }
+    }
+
+    pub(crate) const fn hook_answers(&self) -> &HookAnswers {
+        &self.hook_answers
     }
 
     pub(crate) const fn possession(&self) -> &ProofOfPossession {
@@ -269,7 +282,13 @@ fn require_active(
     secret: Option<SecretId>,
 ) -> Result<Result<AuthenticatedClient, ClientAuthError>, AbortError> {
     Ok(if stored.row.is_usable(read, stored.realm_id())? {
-        Ok(AuthenticatedClient { stored, method, possession: ProofOfPossession::default(), secret })
+        Ok(AuthenticatedClient {
+            stored,
+            method,
+            possession: ProofOfPossession::default(),
+            hook_answers: HookAnswers::default(),
+            secret,
+        })
     } else {
         Err(ClientAuthError::Suspended)
     })

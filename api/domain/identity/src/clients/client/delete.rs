@@ -8,6 +8,7 @@ use super::logo::ClientLogos;
 use super::record::{ClientNotBefore, Clients};
 use super::{registration, role_audiences};
 use crate::access::{self, Caller};
+use crate::authentication::{hook, sign_in_rule};
 use crate::clients::cedar_policies;
 use crate::ids::{ClientId, RealmId};
 use crate::lifecycle::expiry;
@@ -54,6 +55,12 @@ pub(crate) fn delete_unchecked(
     cedar_policies::delete_policy_set(tx, realm, id)?;
     role_audiences::remove_from_all(tx, realm, id)?;
     custom_claim::delete_all(tx, realm, &ClaimOwner::Client(id.clone()))?;
+    if old.row.has_sign_in_rules {
+        sign_in_rule::delete_for_client(tx, realm, id)?;
+    }
+    if old.row.has_token_hooks {
+        hook::remove_client(tx, realm, id)?;
+    }
     if tx.level() >= RoleCatalogues::SINCE {
         tx.delete::<RoleCatalogues>(&(realm.clone(), id.to_string()))?;
     }

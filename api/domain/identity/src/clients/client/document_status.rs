@@ -59,7 +59,7 @@ impl Client {
     /// Whether an administrator has changed a client with a document, other than by suspending it.
     pub(crate) fn customises_document(&self) -> bool {
         self.document.as_ref().is_some_and(|status| {
-            status.is_customised || self.restrict_access || self.has_custom_claims || self.logo_hash.is_some()
+            status.is_customised || self.restrict_access || self.has_extensions() || self.logo_hash.is_some()
         })
     }
 }

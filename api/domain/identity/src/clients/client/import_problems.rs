@@ -53,7 +53,10 @@ fn find_redirect_problem(row: &Client, imported: &ImportedClient, update: &str) 
     let uris = uris.iter().map(|uri| format!("--redirect-uri {}", quote(uri))).collect::<Vec<_>>().join(" ");
     let effect = if has_grant { "may fail to sign users in" } else { "cannot sign users in" };
     let condition = if lacks_uri { " until it has an exact URI for each that was dropped" } else { "" };
-    Some(format!("{effect}{condition}: {update} {uris} {}", format_code_grant_options(row)))
+    // A client that has kept the implicit grant gets a separate line about it.
+    let has_lost_implicit = !has_grant && source_grants.contains(&GrantType::Implicit.name());
+    let flow = if has_lost_implicit { ", and must use the code flow instead of the implicit flow" } else { "" };
+    Some(format!("{effect}{condition}{flow}: {update} {uris} {}", format_code_grant_options(row)))
 }
 
 fn list_problems(row: &Client, imported: &ImportedClient, realm: &RealmId) -> Result<Vec<String>, AbortError> {

@@ -3,6 +3,7 @@
 mod access_index;
 pub(crate) mod access_lists;
 mod assertion;
+mod audience_clients;
 mod auth_patch;
 mod authenticate;
 mod certificate;
@@ -69,6 +70,7 @@ pub use access_lists::{
 pub use assertion::{
     ASSERTION_TYPE, Assertion, AssertionError, LEEWAY_SECONDS, MAX_ASSERTION_BYTES, MAX_LIFETIME_SECONDS,
 };
+pub(crate) use audience_clients::load_audiences;
 pub use authenticate::{
     AuthenticatedClient, ClientAuthError, ClientProof, PresentedCredentials, RegisteredAuthMethod, authenticate,
     authenticate_once, load_auth_method,

@@ -157,6 +157,12 @@ macro_rules! declare {
             /// Whether the client has [custom claims](crate::tokens::custom_claim), so that other clients need not look.
             #[prost(bool, tag = "96")]
             pub has_custom_claims: bool,
+            /// Whether the client has [sign-in rules](crate::authentication::sign_in_rule).
+            #[prost(bool, tag = "110")]
+            pub has_sign_in_rules: bool,
+            /// Whether a [token hook](crate::authentication::hook) lists the client.
+            #[prost(bool, tag = "111")]
+            pub has_token_hooks: bool,
             /// The hash of the client's logo in [`super::ClientLogos`], so that lists link to it without reading it.
             #[prost(string, optional, tag = "102")]
             pub logo_hash: Option<String>,

@@ -22,12 +22,13 @@ const ADDRESS_CLAIMS: [&str; 6] = [
     "address.country",
 ];
 /// The claims that only the scope of the same name releases.
-const CLAIMS_NAMED_AS_SCOPES: [&str; 7] = [
+const CLAIMS_NAMED_AS_SCOPES: [&str; 8] = [
     "attr",
     "address",
     "eduperson_assurance",
     "eduperson_entitlement",
     "eduperson_scoped_affiliation",
+    "schac_home_organization",
     "voperson_scoped_affiliation",
     "voperson_external_affiliation",
 ];

@@ -8,6 +8,7 @@ use crate::RecordKey as _;
 use crate::authentication::session::SessionsOfUser;
 use crate::clients::client::registration::ClientsOfOwner;
 use crate::ids::{ClientId, RealmId, UserId};
+use crate::lifecycle::certificate_request::CertificateRequestsOfUser;
 use crate::lifecycle::group_request::GroupRequestsOfUser;
 use crate::lifecycle::registration::RequestsOfAccount;
 use crate::protocols::oauth::refresh::{EXCHANGED_SHARDS, ExchangedOfUser, FamiliesOfUser};
@@ -50,6 +51,9 @@ pub(super) fn remove_sets_and_marker(
     tx.forget_set::<RolesOfHolder>(&(realm.clone(), RoleHolder::User(identifiers.id)))?;
     tx.forget_set::<AssignmentsOfHolder>(&(realm.clone(), RoleHolder::User(identifiers.id)))?;
     tx.forget_set::<GroupRequestsOfUser>(&user_key)?;
+    if raft_store_core::Read::level(tx) >= raft_store_core::ClusterLevel::RELEASE_0_4 {
+        tx.forget_set::<CertificateRequestsOfUser>(&user_key)?;
+    }
     tx.forget_set::<RequestsOfAccount>(&user_key)?;
     for part in 0..EXCHANGED_SHARDS {
         tx.forget_set::<ExchangedOfUser>(&(realm.clone(), identifiers.id, part))?;

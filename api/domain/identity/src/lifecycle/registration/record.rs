@@ -138,6 +138,9 @@ pub struct RegistrationRequest {
     /// The account at an upstream provider with which the applicant signed in.
     #[prost(message, optional, tag = "23")]
     pub account_elsewhere: Option<LinkedIdentity>,
+    /// The attributes that registration hooks have returned for the new account.
+    #[prost(btree_map = "string, string", tag = "24")]
+    pub hook_attributes: std::collections::BTreeMap<String, String>,
 }
 
 fn decode_id(bytes: &[u8], label: &str) -> Result<[u8; 16], AbortError> {

@@ -6,6 +6,7 @@ use super::cookie::{CookieContent, ProtectedOrigin};
 use super::error::ForwardAuthDenial;
 use super::headers;
 use crate::authentication::session::{self, Amr, LiveSession};
+use crate::authentication::sign_in_rule::RuleTarget;
 use crate::clients::client::{self, Clients};
 use crate::ids::{RealmId, UserId};
 use crate::opaque_token::TokenHash;
@@ -14,7 +15,7 @@ use crate::realms::realm::Realms;
 use crate::tokens::audience::Audience;
 use crate::tokens::grant::{self, ActiveUserGrant, InactiveGrantReason};
 use crate::tokens::scope::ScopeList;
-use crate::tokens::token::{self, IssueTokenError};
+use crate::tokens::token::{self, IssueTokenError, UserAuthentication};
 use crate::users::access_blocker::AccessMethod;
 
 /// A request that may reach the application.
@@ -128,10 +129,16 @@ pub(super) fn admit(
     // For the same reason, a trusted device counts only in the session for which the cookie was issued.
     let is_same_session = last_hash.is_none_or(|hash| hash == *session.hash());
     let device: &[u8] = if is_same_session { &session.record().trusted_device } else { &[] };
-    if !Amr::is_multi_factor(&grant.amr()?)
+    let amr = grant.amr()?;
+    if !Amr::is_multi_factor(&amr)
         && authorize::needs_second_factor(read, &realm.row, &client, &user, &Audience::from_stored(&[], false), device)?
     {
         return Ok(Err(IssueTokenError::SecondFactorRequired.into()));
+    }
+    let subject = UserAuthentication { user: user.key.1, amr: &amr, upstream_acr: session.upstream_acr() };
+    let rule_target = RuleTarget { client: &client, audiences: &[], scopes: &identity.scopes };
+    if let Some(error) = token::check_user_rules(read, realm, subject, rule_target)? {
+        return Ok(Err(error.into()));
     }
     if !identity.scopes.iter().all(|scope| grant.scope.split(' ').any(|granted| granted == scope.as_str())) {
         return Ok(Err(ForwardAuthDenial::ScopeNotGranted));

@@ -9,6 +9,7 @@ use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use super::check::admit;
 use super::cookie::{CookieContent, ProtectedOrigin};
 use super::error::ForwardAuthDenial;
+use crate::authentication::hook::{self, HookAnswers};
 use crate::clients::client::FORWARD_AUTH_CALLBACK_PATH;
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::opaque_token::TokenHash;
@@ -17,6 +18,7 @@ use crate::protocols::oauth::code::Codes;
 use crate::realms::realm::Realms;
 use crate::tokens::endpoints::{AUTHORIZATION_PATH, endpoint_url};
 use crate::tokens::grant::Grant;
+use crate::tokens::token::IssueTokenError;
 use crate::{TxResult, fail};
 
 /// Maximum length of the path and query to return to, which is the limit of `state`.
@@ -90,7 +92,9 @@ pub fn redeem_code(
     code: &str,
     verifiers: &[&str],
     nonce: [u8; 12],
+    answers: &HookAnswers,
 ) -> TxResult<CompletedSignIn, ForwardAuthDenial> {
+    let query = hook::find_for_code(tx, realm, code, "forward_auth", answers)?;
     let Some(hash) = TokenHash::from_presented(code) else { return fail(ForwardAuthDenial::InvalidCode) };
     let Some(code) = tx.get::<Codes>(&(realm.key.clone(), hash))? else { return fail(ForwardAuthDenial::InvalidCode) };
     let is_valid = !code.row.forward_auth_sid.is_empty()
@@ -106,6 +110,9 @@ pub fn redeem_code(
         Ok(admitted) => admitted,
         Err(denial) => return fail(denial),
     };
+    if let Some(query) = query {
+        return fail(IssueTokenError::from(query).into());
+    }
     content.grant.scope = admitted.scopes.to_string();
     content.session_hash = admitted.session.hash().as_bytes().to_vec();
     let cookie = content.encrypt(tx, &realm.key, &target, nonce)?;

@@ -8,18 +8,23 @@ use super::logout::build_session_index;
 use super::request::PendingSamlRequest;
 use crate::access::{self, AccessSubject};
 use crate::authentication::backchannel_logout;
+use crate::authentication::hook::{self, HookAnswers};
 use crate::authentication::session::LiveSession;
+use crate::authentication::sign_in_rule::RuleTarget;
 use crate::clients::client::{GrantType, registration};
 use crate::opaque_token::TokenHash;
 use crate::protocols::oauth::code::Codes;
 use crate::realms::realm::Realms;
 use crate::tokens::custom_claim::ClaimDestination;
 use crate::tokens::grant::{self, Grant};
-use crate::tokens::token;
+use crate::tokens::token::{self, UserAuthentication};
 use crate::users::access_blocker::AccessMethod;
 
+/// The `grant_type` that hooks receive for an assertion.
+pub const HOOK_GRANT_TYPE: &str = "saml";
+
 /// Redeems the code for a request, once, and only in the session in which it was issued. Returns `None` if there is no
-/// such code.
+/// such code. The caller must have asked the hooks that [`hook::find_for_code`] returns.
 ///
 /// # Errors
 /// When storage fails.
@@ -29,7 +34,11 @@ pub fn redeem_code_for_assertion(
     pending: &PendingSamlRequest,
     code: &str,
     session: &LiveSession,
+    answers: &HookAnswers,
 ) -> Result<TxDecision<Option<Result<AssertionContent, FailureStatus>>>, AbortError> {
+    if hook::find_for_code(tx, realm, code, HOOK_GRANT_TYPE, answers)?.is_some() {
+        return Ok(TxDecision::NoWrite(Some(Err(FailureStatus::RequestDenied))));
+    }
     let stored_code =
         TokenHash::from_presented(code).map(|hash| tx.get::<Codes>(&(realm.key.clone(), hash))).transpose()?;
     let Some(code) = stored_code.flatten() else { return Ok(TxDecision::NoWrite(None)) };
@@ -44,7 +53,7 @@ pub fn redeem_code_for_assertion(
         return Ok(TxDecision::NoWrite(None));
     }
     tx.delete::<Codes>(&code.key)?;
-    let content = build_assertion_content(tx, realm, pending, grant, session)?;
+    let content = build_assertion_content(tx, realm, pending, grant, session, answers)?;
     if let Ok(content) = &content {
         backchannel_logout::add_participant(
             tx,
@@ -65,6 +74,7 @@ fn build_assertion_content(
     pending: &PendingSamlRequest,
     grant: &Grant,
     session: &LiveSession,
+    answers: &HookAnswers,
 ) -> Result<Result<AssertionContent, FailureStatus>, AbortError> {
     let active =
         grant::validate_user_grant(tx, &realm.key, grant, AccessMethod::from_grant(GrantType::AuthorizationCode))?;
@@ -83,10 +93,17 @@ fn build_assertion_content(
     };
     let session_index = build_session_index(tx, &session.user().key, &pending.client, &grant.sid)?;
     let scopes = grant.scopes()?;
-    let Ok(custom_claims) = token::CustomClaimValues::for_session(tx, realm, &active.client, &scopes, session)? else {
+    let user = UserAuthentication { user: active.user.key.1, amr: session.amr(), upstream_acr: session.upstream_acr() };
+    let target = RuleTarget { client: &active.client, audiences: &[], scopes: &scopes };
+    if token::check_user_rules(tx, realm, user, target)?.is_some() {
+        return Ok(Err(FailureStatus::RequestDenied));
+    }
+    let Ok(mut custom_claims) = token::CustomClaimValues::for_session(tx, realm, &active.client, &scopes, session)?
+    else {
         return Ok(Err(FailureStatus::RequestDenied));
     };
     let mut claims = token::build_claims_without_token(tx, realm, active, &scopes)?;
+    custom_claims.add_hook_claims(answers.to_claims(), &[ClaimDestination::Userinfo]);
     custom_claims.add_to(&mut claims, ClaimDestination::Userinfo);
     let name_id = build_name_id(&saml, &pending.request.name_id_format, &claims, &session_index);
     Ok(name_id.ok_or(FailureStatus::InvalidNameIdPolicy).map(|name_id| AssertionContent {

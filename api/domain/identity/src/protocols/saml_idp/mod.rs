@@ -11,7 +11,7 @@ pub mod logout;
 mod provider;
 mod request;
 
-pub use assertion::redeem_code_for_assertion;
+pub use assertion::{HOOK_GRANT_TYPE, redeem_code_for_assertion};
 pub use provider::{load_provider, render_certificate, render_metadata};
 pub use request::{PendingSamlRequest, SamlRequestError, begin_idp_initiated_login, begin_login};
 pub use woad_saml::{AssertionContent, FailureStatus, LocalIdp, ReceivedMessage, SamlError, SamlKeyPairs};

@@ -6,7 +6,12 @@ use super::fqan::Fqan;
 use super::record::Vos;
 use super::select_fqans::{FqanRequest, select};
 use crate::RecordKey as _;
+use crate::authentication::hook::{self, HookAnswers, HookQuery};
+use crate::authentication::session::Amr;
+use crate::authentication::sign_in_rule::{self, RuleDecision};
 use crate::ids::UserId;
+use crate::realms::realm;
+use crate::tokens::token::UserAuthentication;
 use crate::users::access_blocker::{self, AccessBlocker, AccessMethod, UserBlockedError};
 use crate::users::group;
 use crate::users::user::{self, CertificateIdentity};
@@ -65,6 +70,9 @@ pub enum VomsDenial {
     /// The user must first sign the realm's AUP.
     #[error(transparent)]
     AupUnsigned(UserBlockedError),
+    /// A sign-in rule of the realm does not admit the user.
+    #[error("User is not authorized: {0}")]
+    DeniedByRule(Box<RuleDecision>),
     /// The user does not have the requested FQAN, which may not even exist.
     #[error("User is not authorized to request attribute '{0}' or attribute does not exist.")]
     FqanNotHeld(String),
@@ -75,6 +83,37 @@ pub enum VomsDenial {
          new proxy."
     )]
     NotInProxy,
+}
+
+/// Describes the holder of a certificate to sign-in rules and hooks.
+pub(super) const fn to_authentication(user: UserId) -> UserAuthentication<'static> {
+    UserAuthentication { user, amr: &[Amr::Certificate], upstream_acr: "" }
+}
+
+/// Finds the sign-in hooks that have yet to admit a certificate's holder, given the result of [`resolve_attributes`].
+/// They are asked even if a rule denies the holder, because the rule may read an attribute that they set.
+///
+/// # Errors
+/// When storage fails.
+pub fn find_pending_hooks(
+    read: &impl Read,
+    vo: &StoredRecord<Vos>,
+    certificate: &CertificateIdentity,
+    resolved: &Result<VomsAttributes, VomsDenial>,
+    answers: &HookAnswers,
+) -> Result<Option<Box<HookQuery>>, AbortError> {
+    let realm = realm::get(read, vo.realm_id())?.filter(|realm| realm.row.extension_use().sign_in_hooks);
+    let Some(realm) = realm.filter(|_| matches!(resolved, Ok(_) | Err(VomsDenial::DeniedByRule(_)))) else {
+        return Ok(None);
+    };
+    let Some(user) = user::find_by_certificate(read, &realm.key, certificate)? else { return Ok(None) };
+    hook::find_for_sign_in(
+        read,
+        &realm,
+        to_authentication(user.id()),
+        AccessMethod::VomsProxy,
+        &answers.list_passed(user.id()),
+    )
 }
 
 /// Returns the groups, roles and attributes that the holder of this certificate may have. The certificate must have
@@ -110,6 +149,10 @@ pub fn resolve_attributes(
     let groups = group::effective_groups(read, realm, user.id())?;
     // Members of a group are members of all its ancestors.
     let Some(root) = groups.iter().find(|group| group.full_name == name.as_str()) else { return unknown_user() };
+    let Some(settings) = realm::get(read, realm)? else { return unknown_user() };
+    if let Some(decision) = sign_in_rule::check(read, &settings, to_authentication(user.id()), None)? {
+        return Ok(Err(VomsDenial::DeniedByRule(Box::new(decision))));
+    }
     let user_fqans: Vec<_> = groups.iter().filter_map(|group| Fqan::from_group(name, &vo.row, group).ok()).collect();
     let mut selected = match select(&user_fqans, request) {
         Ok(selected) => selected,

@@ -3,9 +3,11 @@
 use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_attribute_certificates::X500Name;
 
+use super::attributes::to_authentication;
 use super::fqan::Fqan;
 use super::record::Vos;
 use crate::RecordKey;
+use crate::authentication::sign_in_rule;
 use crate::ids::UserId;
 use crate::realms::realm;
 use crate::users::access_blocker::{self, AccessMethod};
@@ -86,7 +88,9 @@ pub(crate) fn list_members(
     let mut members = Vec::with_capacity(page.len());
     for membership in page.into_iter().filter(|membership| membership.row.starts_ms <= now.0) {
         let Some(user) = user::get(view, realm, membership.user_id())? else { continue };
-        if access_blocker::find_in_realm(view, &realm_record.row, &user, AccessMethod::VoMembers)?.is_some() {
+        if access_blocker::find_in_realm(view, &realm_record.row, &user, AccessMethod::VoMembers)?.is_some()
+            || sign_in_rule::check(view, &realm_record, to_authentication(user.id()), None)?.is_some()
+        {
             continue;
         }
         let names = user.row.certificates.iter().filter_map(|certificate| X500Name::parse(&certificate.subject).ok());

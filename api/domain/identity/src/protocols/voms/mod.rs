@@ -33,7 +33,7 @@ mod tests;
 
 use raft_store_core::{AbortError, Read, StoredRecord, Table};
 
-pub use attributes::{VomsAttributes, VomsDenial, resolve_attributes};
+pub use attributes::{VomsAttributes, VomsDenial, find_pending_hooks, resolve_attributes};
 pub use create::{CreateVoError, MAX_VOS, create};
 pub use csr::{NewSignerKey, create_csr};
 pub use error::VoError;

@@ -50,6 +50,9 @@ macro_rules! declare {
             /// Whether any scope has [custom claims](crate::tokens::custom_claim), so that other realms need not look.
             #[prost(bool, tag = "66")]
             pub has_scope_claims: bool,
+            /// See [`Self::extension_use`].
+            #[prost(message, optional, tag = "110")]
+            pub extensions: Option<super::extension_use::ExtensionUse>,
             /// The terms that decide which AUP signatures are valid; `None` if the realm has no AUP. See
             /// [`crate::lifecycle::aup`].
             #[prost(message, optional, tag = "53")]

@@ -6,6 +6,7 @@
 pub(crate) mod clients;
 mod comparison;
 mod denials;
+pub(crate) mod extensions;
 pub(crate) mod groups;
 mod hidden_changes;
 pub(crate) mod policies;

@@ -32,6 +32,7 @@ pub(crate) fn compare_user(states: &StateComparison<'_>, change: &RowChange<User
     // Anyone with access to the old mailbox can reset the password again.
     let lost_email = before.emails.iter().any(|old| after.emails.iter().all(|new| new.value != old.value));
     let lost_claims = has_lost(&before.assurance, &after.assurance)
+        || (!before.home_organization.is_empty() && before.home_organization != after.home_organization)
         || has_lost(&before.roles, &after.roles)
         || has_lost(&before.entitlements, &after.entitlements)
         || (!before.affiliation.is_empty() && before.affiliation != after.affiliation);

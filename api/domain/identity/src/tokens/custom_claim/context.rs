@@ -1,9 +1,11 @@
 //! The values of an expression's variables.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use minijinja::Value;
 use minijinja::value::{Enumerator, Object, ObjectRepr};
+use serde_json::json;
 
 use super::expression::Variable;
 use crate::ids::GroupId;
@@ -26,6 +28,26 @@ pub(crate) struct UserVariables<'a> {
     pub(crate) realm_roles: Vec<&'a str>,
     pub(crate) amr: Vec<&'a str>,
     pub(crate) acr: &'a str,
+}
+
+impl UserVariables<'_> {
+    /// Returns the variables as a hook receives them.
+    pub(crate) fn to_json(&self) -> serde_json::Map<String, serde_json::Value> {
+        let fields = [self.id.as_str(), self.username, &self.name, self.given_name, self.family_name, self.email];
+        let user: BTreeMap<_, _> = USER_FIELDS.into_iter().zip(fields).filter(|(_, value)| !value.is_empty()).collect();
+        let attributes: BTreeMap<_, _> = self.attributes.iter().map(|(name, value)| (name, [value])).collect();
+        let groups: Vec<_> = self.groups.iter().map(|(_, name)| name).collect();
+        let members = [
+            ("user", json!(user)),
+            ("attributes", json!(attributes)),
+            ("groups", json!(groups)),
+            ("roles", json!(self.roles)),
+            ("realm_roles", json!(self.realm_roles)),
+            ("amr", json!(self.amr)),
+            ("acr", json!(self.acr)),
+        ];
+        members.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
+    }
 }
 
 /// The variables for the expressions of one request.

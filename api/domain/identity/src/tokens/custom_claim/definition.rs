@@ -2,18 +2,15 @@
 
 use raft_store_core::{AbortError, Read};
 
+use super::binding::unbind;
 use super::context::{ExpressionContext, UserVariables};
 use super::error::{CustomClaimError, EvaluationFailure};
 use super::expression::{self, CompiledExpression};
 use super::kinds::{ClaimDestination, ClaimType};
-use super::literals::{find_tests, map_groups};
 use super::names::{self, RolesClaimPolicy};
-use super::record::{ClaimOwner, CustomClaim};
+use super::record::CustomClaim;
 use super::value::SizeBudget;
 use crate::ids::{GroupId, RealmId};
-use crate::references::settings;
-use crate::users::app_role::{CatalogueCache, RoleName};
-use crate::users::group;
 
 /// The definition of a custom claim, with groups by name.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -28,10 +25,9 @@ pub struct ClaimDefinition {
 
 impl ClaimDefinition {
     pub(super) fn from_stored(read: &impl Read, realm: &RealmId, claim: &CustomClaim) -> Result<Self, AbortError> {
-        let to_name = |id: String| Ok::<_, AbortError>(settings::to_name(read.unguarded(), realm, &id)?.unwrap_or(id));
         let destinations = ClaimDestination::ALL.into_iter().filter(|candidate| candidate.is_in(claim.destinations));
         Ok(Self {
-            expression: map_groups(&claim.expression, to_name)?,
+            expression: unbind(read, realm, &claim.expression)?,
             value_type: ClaimType::from_stored(claim.value_type)?.name().to_owned(),
             destinations: destinations.map(|destination| destination.name().to_owned()).collect(),
         })
@@ -100,7 +96,7 @@ impl ClaimDefinition {
 }
 
 /// Returns an example user. The values are digits, so that they suit the type `number` too.
-fn typical_user() -> UserVariables<'static> {
+pub(super) fn typical_user() -> UserVariables<'static> {
     UserVariables {
         id: "1".to_owned(),
         username: "1",
@@ -120,37 +116,4 @@ fn typical_user() -> UserVariables<'static> {
 fn evaluate_for(text: &str, value_type: ClaimType, user: &UserVariables<'_>) -> Result<(), EvaluationFailure> {
     let context = ExpressionContext::build("1", &["openid"], user, |_| true);
     SizeBudget::new().convert(&CompiledExpression::from_stored(text)?.evaluate(&context)?, value_type).map(drop)
-}
-
-/// Replaces the group names that an expression tests for by IDs, and checks that a client has the roles that it tests
-/// for. The reads are guarded, so they conflict with a concurrent deletion.
-pub(super) fn bind(
-    read: &impl Read,
-    realm: &RealmId,
-    owner: &ClaimOwner,
-    text: &str,
-) -> Result<Result<String, CustomClaimError>, AbortError> {
-    for role in list_roles(owner, text) {
-        if CatalogueCache::new(read, realm).find_role(&role)?.is_none() {
-            return Ok(Err(CustomClaimError::RoleNotFound(role.name().to_owned())));
-        }
-    }
-    let mut missing = None;
-    let bound = map_groups(text, |name| match settings::resolve_group(read.unguarded(), realm, &name)? {
-        Some(id) if group::get(read, realm, id)?.is_some() => Ok::<_, AbortError>(id.to_string()),
-        _ => Ok(missing.insert(name).clone()),
-    })?;
-    Ok(missing.map_or(Ok(bound), |name| Err(CustomClaimError::GroupNotFound(name))))
-}
-
-/// Lists the roles that an expression tests for. A scope's expression refers to no particular client's roles.
-pub(super) fn list_roles(owner: &ClaimOwner, text: &str) -> Vec<RoleName> {
-    let find_roles = |variable, application: &str| -> Vec<RoleName> {
-        find_tests(text, variable).iter().map(|test| RoleName::from_stored(application, &test.value())).collect()
-    };
-    let mut roles = find_roles("realm_roles", "");
-    if let ClaimOwner::Client(client) = owner {
-        roles.extend(find_roles("roles", client.as_str()));
-    }
-    roles
 }

@@ -78,6 +78,12 @@ pub enum EvaluationFailure {
     Engine(minijinja::ErrorKind),
     #[error("its result does not have the type {0}; change the claim's type or the expression")]
     WrongType(&'static str),
+    #[error("its result must be true or false")]
+    NotBoolean,
+    #[error("it reads amr or acr, but the token does not say how the user signed in: sign in again")]
+    UnknownLogin,
+    #[error("the client has no owner to whom it could apply")]
+    NoUser,
     #[error("it has several results, but its type allows only one; use the type list or the filter first")]
     SeveralValues,
     #[error("its result is not a JSON value")]

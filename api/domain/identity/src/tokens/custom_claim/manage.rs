@@ -5,15 +5,15 @@ use std::collections::BTreeMap;
 use raft_store_core::{AbortError, Read, Table, Tx, TxDecision};
 use serde_json::json;
 
-use super::definition::{self, ClaimDefinition};
+use super::binding::{bind, list_tested_groups, list_tested_roles};
+use super::definition::ClaimDefinition;
 use super::error::CustomClaimError;
 use super::limits::{MAX_CLAIMS_PER_OWNER, MAX_CLIENTS_WITH_CLAIMS};
-use super::literals::find_tests;
 use super::names::{self, RolesClaimPolicy};
 use super::record::{self, CLIENT_KIND, ClaimOwner, ClaimSet, ClaimSets, ClaimSetsOfKind, SCOPE_KIND};
 use crate::access::{self, Caller, Permission};
 use crate::clients::client::{self, Clients};
-use crate::ids::{ClientId, GroupId, RealmId};
+use crate::ids::{ClientId, RealmId};
 use crate::realms::realm::{self, Realms};
 use crate::references::ReferenceTarget;
 use crate::tokens::realm_scope;
@@ -124,7 +124,7 @@ pub fn set(
             return fail(error);
         }
     }
-    claim.expression = match definition::bind(tx, realm, owner, &claim.expression)? {
+    claim.expression = match bind(tx, realm, owner.client(), &claim.expression)? {
         Ok(bound) => bound,
         Err(error) => return fail(error),
     };
@@ -215,9 +215,8 @@ pub(crate) fn list_targets(
     for set in record::load_all(read, realm)? {
         let owner = ClaimOwner::from_key(&set.key)?;
         for (name, claim) in &set.row.claims {
-            let tests = find_tests(&claim.expression, "groups");
-            let groups = tests.iter().filter_map(|test| GroupId::parse(&test.value()).ok()).map(ReferenceTarget::Group);
-            let roles = definition::list_roles(&owner, &claim.expression).into_iter().map(ReferenceTarget::Role);
+            let groups = list_tested_groups(&claim.expression).into_iter().map(ReferenceTarget::Group);
+            let roles = list_tested_roles(owner.client(), &claim.expression).into_iter().map(ReferenceTarget::Role);
             targets.extend(groups.chain(roles).map(|target| (owner.clone(), name.clone(), target)));
         }
     }

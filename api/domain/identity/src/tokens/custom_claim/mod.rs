@@ -1,5 +1,7 @@
 //! Custom claims, which administrators define for a client or a scope as `MiniJinja` expressions (ADR 0068).
 
+mod binding;
+mod condition;
 mod context;
 mod definition;
 mod error;
@@ -17,6 +19,8 @@ mod value;
 #[cfg(test)]
 mod expression_test;
 
+pub(crate) use binding::{bind, list_tested_groups, list_tested_roles, unbind};
+pub(crate) use condition::{has_only_tests, validate_condition};
 pub(crate) use context::{ExpressionContext, UserVariables};
 pub use definition::ClaimDefinition;
 pub use error::{ClaimEvaluationError, CustomClaimError, EvaluationFailure};
@@ -27,7 +31,7 @@ pub use limits::{
 };
 pub use manage::{delete, list, list_owners, set};
 pub(crate) use manage::{delete_all, list_names, list_targets, needs_keycloak_claims};
-pub(crate) use names::ROLE_FILTERS;
+pub(crate) use names::{ROLE_FILTERS, validate_hook_claim};
 pub use record::ClaimOwner;
 #[cfg(test)]
 pub(crate) use record::CustomClaim;

@@ -11,7 +11,7 @@ const RESERVED: &str = "iss sub aud exp nbf iat jti azp client_id scope scp nonc
     roles_of realm_access resource_access authorization_details _claim_names _claim_sources";
 
 /// Claims by which services other than the client grant access, besides [`AARC_CLAIMS`].
-const PROTECTED: [&str; 5] = ["groups", "roles", "attr", "eduperson_assurance", "username"];
+const PROTECTED: [&str; 6] = ["groups", "roles", "attr", "eduperson_assurance", "schac_home_organization", "username"];
 
 /// Keycloak's role claims. A custom claim of such a name can only remove roles from the standard one.
 pub(crate) const ROLE_FILTERS: [&str; 2] = ["realm_access", "resource_access"];
@@ -23,6 +23,11 @@ pub(super) enum RolesClaimPolicy {
     /// The owner is a client with Keycloak's claims. It may define the [`ROLE_FILTERS`], and `roles` for the access
     /// tokens of its own audiences.
     Keycloak,
+}
+
+/// Checks the name of a claim that a hook adds to the access token and the ID token.
+pub(crate) fn validate_hook_claim(name: &str) -> Result<(), CustomClaimError> {
+    validate(name, ClaimDestination::AccessToken as u32, RolesClaimPolicy::Protected)
 }
 
 /// Checks a claim's name. Letter case is ignored, because some JSON libraries ignore it.

@@ -24,6 +24,13 @@ pub enum ClaimOwner {
 }
 
 impl ClaimOwner {
+    pub(super) const fn client(&self) -> Option<&ClientId> {
+        match self {
+            Self::Client(id) => Some(id),
+            Self::Scope(_) => None,
+        }
+    }
+
     pub(crate) fn from_key((_, kind, name): &ClaimSetKey) -> Result<Self, AbortError> {
         match (*kind, ClientId::parse(name)) {
             (CLIENT_KIND, Ok(id)) => Ok(Self::Client(id)),

@@ -24,7 +24,7 @@ const fn restricted_scope(value: &'static str) -> SystemScope {
 }
 
 /// The system scopes, in the order in which discovery lists them. INDIGO's API numbers them, so new ones go last.
-pub const SYSTEM_SCOPES: [SystemScope; 24] = [
+pub const SYSTEM_SCOPES: [SystemScope; 25] = [
     default_scope("openid"),
     default_scope("profile"),
     default_scope("email"),
@@ -53,6 +53,7 @@ pub const SYSTEM_SCOPES: [SystemScope; 24] = [
     restricted_scope("iam:admin.clients"),
     // Not in INDIGO IAM. Many applications request it for the claim of the same name.
     optional_scope("groups"),
+    optional_scope("schac_home_organization"),
 ];
 
 /// The privilege that a scope gives a token in the realm itself, which determines the users who may have the scope.
@@ -60,7 +61,7 @@ pub const SYSTEM_SCOPES: [SystemScope; 24] = [
 pub enum ScopePrivilege {
     /// No privilege. Available to every user.
     None,
-    /// Changes to the user's own account. Available to every user.
+    /// Changes to the user's own account, or proxy certificates in their name. Available to every user.
     OwnAccount,
     /// Read access to the realm. `Role::grants_scope` determines the roles that may have it.
     RealmRead,
@@ -73,9 +74,8 @@ impl ScopePrivilege {
     #[must_use]
     pub fn from_scope(scope: &str) -> Self {
         match scope {
-            "iam:self.write" => Self::OwnAccount,
+            "iam:self.write" | "proxy:generate" => Self::OwnAccount,
             "iam:admin.read" | "scim:read" | "registration:read" | "voms:read" => Self::RealmRead,
-            "proxy:generate" => Self::RealmWrite,
             _ if ["iam:admin.", "scim", "registration"].iter().any(|start| scope.starts_with(start)) => {
                 Self::RealmWrite
             }

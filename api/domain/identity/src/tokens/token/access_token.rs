@@ -5,9 +5,11 @@ use serde::Serialize;
 use serde_json::{Map, Value};
 
 use super::group_limit::PROXY_GROUPS;
-use super::issuance_decision::{DelegatedSubject, ExchangedSubject, IssueTokenError, TokenPermit, UserLogin};
+use super::issuance_decision::{TokenPermit, UserLogin};
+use super::issuance_error::IssueTokenError;
 use super::jti::Jti;
 use super::profile::{JwtProfile, WLCG_ANY_AUDIENCE};
+use super::subject::{DelegatedSubject, ExchangedSubject};
 use super::user_claims::{AUTHORIZED_PARTY, GROUPS, ROLES};
 use super::wlcg_claims::{self, WLCG_VERSION};
 use super::{act, roles};

@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
-use super::issuance_decision::IssueTokenError;
+use super::issuance_error::IssueTokenError;
 use super::scope_evaluation::EvaluationInput;
 use super::user_claims::TokenUser;
 use crate::clients::client::{AuthMethod, GrantType};

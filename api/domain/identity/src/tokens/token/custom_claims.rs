@@ -49,7 +49,7 @@ impl<'a> ClaimSubject<'a> {
         Ok(if are_withheld { TokenRoles::default() } else { roles })
     }
 
-    fn to_variables(self, roles: &'a TokenRoles, client_id: &str) -> UserVariables<'a> {
+    pub(super) fn to_variables(self, roles: &'a TokenRoles, client_id: &str) -> UserVariables<'a> {
         let row = self.user.row();
         let trusted = row.attributes.iter().filter(|entry| entry.provenance != Provenance::SelfService.to_stored());
         let group_names = self.user.groups().iter().map(|group| group.full_name.as_str());
@@ -171,6 +171,14 @@ impl CustomClaimValues {
             }
         }
         Ok(Ok(values))
+    }
+
+    /// Adds the claims that hooks returned. They replace custom claims of the same name.
+    pub(crate) fn add_hook_claims(&mut self, claims: Map<String, Value>, destinations: &[ClaimDestination]) {
+        let destinations = destinations.iter().fold(0, |bits, destination| bits | *destination as u32);
+        for (name, value) in claims {
+            self.push(&name, destinations, Some(value), "");
+        }
     }
 
     fn push(&mut self, name: &str, destinations: u32, value: Option<Value>, verified_email: &str) {

@@ -2,7 +2,8 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
-use super::issuance_decision::{IssueTokenError, compute_lifetime};
+use super::issuance_decision::compute_lifetime;
+use super::issuance_error::IssueTokenError;
 use super::profile::JwtProfile;
 use super::roles::seconds_until;
 use super::scope_evaluation::{EvaluationInput, ScopeSource, ScopeVerdict, evaluate};

@@ -4,87 +4,27 @@ use raft_store_core::{AbortError, ClusterLevel, Read, Revision, StoredRecord, Ti
 
 use super::custom_claims::{ClaimSubject, CustomClaimValues};
 use super::group_limit::GroupLimit;
+use super::issuance_error::IssueTokenError;
 use super::jti::GrantId;
 use super::profile::JwtProfile;
 use super::roles::{TokenRoles, seconds_until};
+use super::rule_checks::check_rules;
 use super::scope_evaluation::{EvaluationInput, OPENID, ScopeSource, evaluate};
+use super::subject::{DelegatedSubject, ExchangedSubject, TokenSubject};
 use super::user_claims::TokenUser;
+use crate::authentication::hook::{self, TokenRequestFacts};
 use crate::authentication::session::{Acr, Amr};
-use crate::clients::client::registration::UnusableDocumentError;
+use crate::authentication::sign_in_rule::RuleTarget;
 use crate::clients::client::{AuthMethod, AuthenticatedClient, Client, Clients, GrantType};
 use crate::ids::{ClientId, UserId};
 use crate::realms::realm::{Realm, Realms};
 use crate::restore::{self, IncarnationTag};
 use crate::tokens::audience::Audience;
-use crate::tokens::custom_claim::ClaimEvaluationError;
-use crate::tokens::scope::{ClaimDestinations, ScopeList, ScopeRequestError};
-use crate::tokens::sender_constraint::{Confirmation, MissingBindingError};
-use crate::users::access_blocker::UserBlockedError;
+use crate::tokens::custom_claim::ClaimDestination;
+use crate::tokens::scope::{ClaimDestinations, ScopeList};
+use crate::tokens::sender_constraint::Confirmation;
+use crate::users::access_blocker::AccessMethod;
 use crate::{RecordKey as _, access};
-
-/// The subject of a token.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum TokenSubject {
-    /// The client itself.
-    Client,
-    /// A signed-in user.
-    User(UserSubject),
-    /// The subject of another token, which the client exchanges for this one.
-    Exchanged(ExchangedSubject),
-}
-
-/// A user who has allowed a client to act for them.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct UserSubject {
-    /// The user's ID.
-    pub user: UserId,
-    /// The grant that the token is issued under. Revoking it revokes the token.
-    pub grant_id: GrantId,
-    /// When the user authenticated, in ms of cluster time; zero if an upstream provider did not say.
-    pub auth_time_ms: u64,
-    /// The methods by which the user authenticated.
-    pub amr: Vec<Amr>,
-    /// The authentication context class that an upstream provider asserted; empty if there is none.
-    pub upstream_acr: String,
-    /// The only groups of the user that the token may include; `None` means all.
-    pub group_limit: Option<GroupLimit>,
-}
-
-/// The subject of a token, when it is not the client that holds the token.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum DelegatedSubject {
-    /// The user on whose behalf the client acts.
-    User(UserId),
-    /// Another client.
-    Client(ClientId),
-}
-
-impl std::fmt::Display for DelegatedSubject {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Self::User(user) => user.fmt(f),
-            Self::Client(client) => client.fmt(f),
-        }
-    }
-}
-
-/// The subject of an exchanged token, and the actors for it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ExchangedSubject {
-    /// The user or client that is the subject.
-    pub subject: DelegatedSubject,
-    /// The grant that the token is issued under. Revoking it revokes the token.
-    pub grant_id: Option<GrantId>,
-    /// The actors, latest first, for the `act` claim (RFC 8693 §4.1).
-    pub actors: Vec<String>,
-    /// The only groups of the user that the token may include, inherited from the subject token; `None` means all.
-    pub group_limit: Option<GroupLimit>,
-    /// When the user authenticated according to the subject token, in ms of cluster time; `None` if it did not say.
-    pub auth_time_ms: Option<u64>,
-    /// The authentication methods according to the subject token.
-    pub amr: Vec<Amr>,
-}
 
 /// A request to issue an access token.
 #[derive(Clone, Debug)]
@@ -103,50 +43,6 @@ pub struct IssueTokenRequest<'a> {
     pub audience: &'a Audience,
     /// The requested lifetime in seconds (see [`parse_expires_in`]). It can only shorten the default.
     pub expires_in: Option<u32>,
-}
-
-/// The reason a token is not issued.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum IssueTokenError {
-    /// The client is disabled.
-    #[error("client suspended")]
-    ClientSuspended,
-    /// The client cannot use its metadata document. Only explanations report this, because a real request fails earlier.
-    #[error(transparent)]
-    Document(UnusableDocumentError),
-    /// The client may not use this grant type.
-    #[error("Unauthorized grant type: {}", .0.name())]
-    GrantTypeNotAllowed(GrantType),
-    /// An unauthenticated client requests a token for itself (RFC 6749 §4.4).
-    #[error("a public client cannot use this grant")]
-    PublicClient,
-    /// The subject is a client whose scopes depend on an owner who is blocked or deleted.
-    #[error("the client has no owner, or an owner is inactive or must sign the AUP")]
-    OwnerInactive,
-    /// The user no longer exists.
-    #[error("User is not active.")]
-    UserNotFound,
-    /// An access blocker applies to the user.
-    #[error(transparent)]
-    UserBlocked(#[from] UserBlockedError),
-    /// The client or an audience is restricted to other users.
-    #[error(transparent)]
-    ClientAccessDenied(#[from] access::ClientAccessDenial),
-    /// The client, an audience or a role requires a second factor, and the user gave the grant without one.
-    #[error("this client, an audience or a role requires a second factor: sign in again with a browser")]
-    SecondFactorRequired,
-    /// The client gets only sender-constrained tokens.
-    #[error(transparent)]
-    MissingBinding(#[from] MissingBindingError),
-    /// A requested scope is rejected.
-    #[error(transparent)]
-    Scope(#[from] ScopeRequestError),
-    /// An expression failed.
-    #[error(transparent)]
-    CustomClaim(#[from] Box<ClaimEvaluationError>),
-    /// With so many scopes, audiences and groups the token would be too large to be used.
-    #[error("the token would be too large: request fewer scopes or audiences, or mark groups as optional")]
-    TooLarge,
 }
 
 /// The decision that a token may be issued, valid for one state and time. Only [`decide`] creates it.
@@ -337,9 +233,10 @@ pub fn decide(
         audience: request.audience,
         expires_in: request.expires_in,
     };
-    Ok(decide_with(read, realm, &terms)?.and_then(|permit| {
+    let decision = decide_with(read, realm, &terms)?.and_then(|permit| {
         Ok(TokenPermit { confirmation: request.client.possession().binding_for(request.client.record())?, ..permit })
-    }))
+    });
+    apply_hooks(read, realm, request, decision)
 }
 
 /// The inputs of a decision. The client need not be authenticated.
@@ -353,7 +250,7 @@ pub(super) struct DecisionInput<'a> {
     pub(super) expires_in: Option<u32>,
 }
 
-/// Decides like [`decide`]. Unless the client is authenticated, the result must not be used to sign anything.
+/// Decides like [`decide`], without hooks. Unless the client is authenticated, the result must not be used to sign anything.
 pub(super) fn decide_with(
     read: &impl Read,
     realm: &StoredRecord<Realms>,
@@ -385,8 +282,7 @@ pub(super) fn decide_with(
         user,
         group_limit: request.subject.group_limit(),
         exchanged: exchanged.is_some(),
-        subject_client: exchanged
-            .and_then(|subject| if let DelegatedSubject::Client(id) = &subject.subject { Some(id) } else { None }),
+        subject_client: request.subject.other_client(),
         grant_type: request.grant_type,
         audiences: audience.values(),
         scopes: source,
@@ -396,6 +292,10 @@ pub(super) fn decide_with(
         Ok(scopes) => scopes,
         Err(error) => return Ok(Err(error)),
     };
+    let target = RuleTarget { client: request.client, audiences: audience.values(), scopes: &scopes };
+    if let Some(error) = check_rules(read, realm, request.subject, target)? {
+        return Ok(Err(error));
+    }
     let token_user =
         evaluation.user.map(|token_user| token_user.in_sector(read, realm, &client.pairwise_sector)).transpose()?;
     let sector = if token_user.is_some() { client.pairwise_sector.clone() } else { String::new() };
@@ -420,6 +320,7 @@ pub(super) fn decide_with(
         Ok(values) => values,
         Err(error) => return Ok(Err(error.into())),
     };
+    custom_claims.depends_on_login |= settings.extension_use().rules_read_login;
     if evaluation.profile != JwtProfile::KcStandard || !access::is_own_audience(request.client, &audience) {
         custom_claims.withhold_roles_from_access_token();
     }
@@ -470,4 +371,49 @@ mod tests {
             assert_eq!(parse_expires_in(bad), Err(InvalidExpiresInError), "{bad:?}");
         }
     }
+}
+
+/// Requires the answers of the hooks that a request must pass, and adds their claims. A grant in which the user
+/// authenticates is also a sign-in. Its hooks are asked even if a rule denies it, because the rule may read an attribute
+/// that they set.
+fn apply_hooks(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    request: &IssueTokenRequest<'_>,
+    decision: Result<TokenPermit, IssueTokenError>,
+) -> Result<Result<TokenPermit, IssueTokenError>, AbortError> {
+    let flags = realm.row.extension_use();
+    if !flags.sign_in_hooks && !flags.token_hooks {
+        return Ok(decision);
+    }
+    let answers = request.client.hook_answers();
+    let user = request.subject.to_authentication();
+    let is_sign_in = matches!(request.subject, TokenSubject::User(_))
+        && matches!(request.grant_type, GrantType::Password | GrantType::TokenExchange);
+    let is_open = matches!(
+        decision,
+        Ok(_) | Err(IssueTokenError::ClientAccessDenied(access::ClientAccessDenial { rule: Some(_), .. }))
+    );
+    if let Some(user) = user.filter(|_| is_sign_in && is_open) {
+        let method = AccessMethod::from_grant(request.grant_type);
+        if let Some(query) = hook::find_for_sign_in(read, realm, user, method, &answers.list_passed(user.user))? {
+            return Ok(Err(query.into()));
+        }
+    }
+    let Ok(mut permit) = decision else { return Ok(decision) };
+    let facts = TokenRequestFacts {
+        client: request.client.stored(),
+        audiences: permit.audience.values(),
+        scopes: &permit.scopes,
+        grant_type: request.grant_type.name(),
+        user,
+        subject_client: request.subject.other_client(),
+    };
+    if let Some(query) = hook::find_for_token(read, realm, &facts, answers)? {
+        return Ok(Err(query.into()));
+    }
+    permit
+        .custom_claims
+        .add_hook_claims(answers.to_claims(), &[ClaimDestination::AccessToken, ClaimDestination::IdToken]);
+    Ok(Ok(permit))
 }

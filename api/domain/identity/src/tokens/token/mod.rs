@@ -13,10 +13,12 @@ mod client_profile;
 mod custom_claims;
 mod effective_scopes;
 mod explain;
+mod expression_user;
 mod group_limit;
 mod id_token;
 mod introspect;
 mod issuance_decision;
+mod issuance_error;
 pub mod jti;
 mod owner_limits;
 pub(crate) mod pairwise;
@@ -28,9 +30,11 @@ mod revoke;
 mod revoked_grant;
 pub mod revoked_token;
 mod roles;
+mod rule_checks;
 mod scope_evaluation;
 mod scope_policy_simulation;
 mod size;
+mod subject;
 mod user_claims;
 mod userinfo;
 mod verify;
@@ -62,14 +66,14 @@ pub use active::{ActiveToken, ConsentNotBefore, InactiveTokenReason, check_activ
 pub(crate) use custom_claims::CustomClaimValues;
 pub use effective_scopes::effective_scopes;
 pub use explain::{PreviewRequest, ScopeExplanation, TokenExplanation, explain, preview_scopes};
+pub(crate) use expression_user::ExpressionUser;
+pub use expression_user::UserAuthentication;
 pub use group_limit::GroupLimit;
 pub(crate) use id_token::MAX_ID_TOKEN_BYTES;
 pub use id_token::{IdTokenClaims, IdTokenError, IdTokenRequest, issue_id_token, verify_id_token};
 pub use introspect::{Introspection, IntrospectionDenial, IntrospectionInactiveReason, introspect};
-pub use issuance_decision::{
-    DelegatedSubject, ExchangedSubject, InvalidExpiresInError, IssueTokenError, IssueTokenRequest, TokenPermit,
-    TokenSubject, UserSubject, decide, parse_expires_in,
-};
+pub use issuance_decision::{InvalidExpiresInError, IssueTokenRequest, TokenPermit, decide, parse_expires_in};
+pub use issuance_error::IssueTokenError;
 pub use jti::{GrantId, Jti};
 pub(crate) use owner_limits::list_blocked_owners;
 pub use preview::{TokenPreview, preview_request, preview_tokens};
@@ -80,9 +84,11 @@ pub use revocation_list::{ErasedSubjects, RevocationListError, build_revocation_
 pub use revoke::{RevocationOutcome, TokenNotFoundError, revoke, revoke_all, revoke_by_id};
 pub(crate) use revoked_grant::revoke_grant_tokens;
 pub use revoked_grant::{RevokedGrant, RevokedGrants};
+pub(crate) use rule_checks::check_user_rules;
 pub use scope_evaluation::{ScopeDropReason, ScopeGrantReason, ScopeVerdict};
 pub use scope_policy_simulation::{ScopePolicySimulation, list_permitted_scopes, list_scopes_in_use};
 pub use size::{LARGE_TOKEN_BYTES, TokenSizeEstimate, estimate_size};
+pub use subject::{DelegatedSubject, ExchangedSubject, TokenSubject, UserSubject};
 pub(crate) use user_claims::USER_CLAIMS;
 pub(crate) use userinfo::build_claims_without_token;
 pub use userinfo::{UserinfoDenial, UserinfoResponse, build_userinfo};

@@ -8,9 +8,11 @@ use serde_json::{Map, Value};
 
 use super::explain::{PreviewRequest, TokenExplanation, explain};
 use super::id_token::ResponseBinding;
-use super::issuance_decision::{DecisionInput, IssueTokenError, TokenPermit, TokenSubject, UserSubject, decide_with};
+use super::issuance_decision::{DecisionInput, TokenPermit, decide_with};
+use super::issuance_error::IssueTokenError;
 use super::jti::{GrantId, Jti};
 use super::scope_evaluation::OPENID;
+use super::subject::{TokenSubject, UserSubject};
 use super::verify::AccessClaims;
 use super::{access_token, id_token, userinfo};
 use crate::access::{self, Caller, Permission};

@@ -3,7 +3,7 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::Value;
 
-use super::issuance_decision::IssueTokenError;
+use super::issuance_error::IssueTokenError;
 use super::profile::JwtProfile;
 use super::scope_evaluation::{EvaluationInput, ScopeSource, evaluate};
 use super::user_claims::GROUPS;

@@ -10,7 +10,7 @@ use super::profile::JwtProfile;
 use super::user_claims::{REALM_ACCESS, RESOURCE_ACCESS, ROLES, ROLES_OF, TokenUser};
 use super::verify::AccessClaims;
 use crate::clients::client::Clients;
-use crate::ids::ClientId;
+use crate::ids::{ClientId, RealmId, UserId};
 use crate::users::app_role::{CatalogueCache, EffectiveAppRole, RoleName};
 use crate::{RecordKey as _, access};
 
@@ -53,6 +53,18 @@ impl TokenRoles {
             return Ok(Self::default());
         }
         Ok(Self(catalogues.effective_roles(token_user.id(), &|application| relevant.contains(&application))?))
+    }
+
+    /// Loads the user's realm roles and their roles in these clients, whether or not a token may carry them.
+    pub(super) fn load_all(
+        read: &impl Read,
+        realm: &RealmId,
+        user: UserId,
+        clients: &[&ClientId],
+    ) -> Result<Self, AbortError> {
+        let is_relevant =
+            |application: &str| application.is_empty() || clients.iter().any(|id| id.as_str() == application);
+        Ok(Self(CatalogueCache::new(read, realm).effective_roles(user, &is_relevant)?))
     }
 
     pub(super) const fn is_empty(&self) -> bool {

@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, Read, StoredRecord, Timestamp};
 
 use super::client_and_user_checks::{check_client, load_user};
 use super::group_limit::{GroupLimit, to_access_subject};
-use super::issuance_decision::IssueTokenError;
+use super::issuance_error::IssueTokenError;
 use super::owner_limits;
 use super::profile::JwtProfile;
 use super::user_claims::TokenUser;

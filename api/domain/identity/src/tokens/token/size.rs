@@ -4,8 +4,9 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::access_token;
 use super::explain::{PreviewRequest, preview_scopes};
-use super::issuance_decision::{DecisionInput, TokenSubject, UserSubject, decide_with};
+use super::issuance_decision::{DecisionInput, decide_with};
 use super::jti::{GrantId, Jti};
+use super::subject::{TokenSubject, UserSubject};
 use crate::authentication::session::Amr;
 use crate::realms::realm::Realms;
 use crate::tokens::audience::Audience;

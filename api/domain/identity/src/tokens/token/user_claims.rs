@@ -20,8 +20,10 @@ use crate::users::user::{NameParts, PostalAddress, User, Users};
 
 /// The claim for the user's identity assurance.
 pub(super) const ASSURANCE: &str = "eduperson_assurance";
+/// The claim for the domain name of the user's home organisation, and the scope that releases it (AARC-G056).
+const HOME_ORGANIZATION: &str = "schac_home_organization";
 /// The claims about a user that the discovery document lists, for ID tokens and userinfo.
-pub(crate) const USER_CLAIMS: [&str; 25] = [
+pub(crate) const USER_CLAIMS: [&str; 26] = [
     "name",
     "preferred_username",
     "given_name",
@@ -47,6 +49,7 @@ pub(crate) const USER_CLAIMS: [&str; 25] = [
     "wlcg.groups",
     "attr",
     ASSURANCE,
+    HOME_ORGANIZATION,
 ];
 /// The claim for the full names of the user's groups, and the scope that releases it.
 pub(super) const GROUPS: &str = "groups";
@@ -199,6 +202,7 @@ impl TokenUser {
         }
         let mut out = Map::new();
         self.add_groups(&mut out, scopes);
+        self.add_home_organization(&mut out, scopes);
         if profile == JwtProfile::Aarc {
             self.add_affiliation(&mut out, scopes);
             return out;
@@ -268,6 +272,7 @@ impl TokenUser {
             out.insert("address".into(), build_address_claim(postal));
         }
         self.add_groups(&mut out, scopes);
+        self.add_home_organization(&mut out, scopes);
         self.add_attributes(&mut out, scopes);
         match profile {
             JwtProfile::Aarc => self.add_affiliation(&mut out, scopes),
@@ -287,6 +292,12 @@ impl TokenUser {
         out.insert(VOPERSON_ID.into(), self.affiliation.format_voperson_id(self.subject).into());
         self.affiliation.add_claims(out, scopes, &self.groups);
         aarc_claims::add_assurance(out, scopes, &self.row.assurance);
+    }
+
+    fn add_home_organization(&self, out: &mut Map<String, Value>, scopes: &ScopeList) {
+        if scopes.has(HOME_ORGANIZATION) {
+            insert_if_present(out, HOME_ORGANIZATION, &self.row.home_organization);
+        }
     }
 
     /// Returns the groups in the profile's own claim (`wlcg.groups`, entitlements or `roles`), ordered and formatted as

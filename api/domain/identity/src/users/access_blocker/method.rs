@@ -48,6 +48,38 @@ named_enum! {
 }
 
 impl AccessMethod {
+    /// Whether the user authenticates, and gets something for it.
+    pub(super) const fn is_sign_in(self) -> bool {
+        match self {
+            Self::Password
+            | Self::Certificate
+            | Self::Passkey
+            | Self::Provider
+            | Self::PasswordGrant
+            | Self::CertificateGrant
+            | Self::VomsProxy => true,
+            Self::PendingSignIn
+            | Self::OneTimeLink
+            | Self::PasswordChange
+            | Self::Session
+            | Self::AuthorizationCode
+            | Self::DeviceCode
+            | Self::AccessToken
+            | Self::RefreshToken
+            | Self::TokenExchange
+            | Self::VoMembers => false,
+        }
+    }
+
+    /// Whether something new is issued: a session, a token, an attribute certificate or an entry in a member list.
+    pub(super) const fn issues_access(self) -> bool {
+        self.is_sign_in()
+            || matches!(
+                self,
+                Self::AuthorizationCode | Self::DeviceCode | Self::RefreshToken | Self::TokenExchange | Self::VoMembers
+            )
+    }
+
     /// Returns the method by which a client gets a token for a user with this grant type, without presenting
     /// another token for the user.
     pub(crate) const fn from_grant(grant: GrantType) -> Self {

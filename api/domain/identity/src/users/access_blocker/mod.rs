@@ -69,6 +69,10 @@ named_enum! {
         AupUnsigned "rules-unsigned",
         /// The user's profile lacks a field that the [realm requires](crate::realms::realm::ProfileFields).
         ProfileIncomplete "profile-incomplete",
+        /// A [sign-in hook](crate::authentication::hook) has not admitted the user yet.
+        HookPending "hook-pending",
+        /// A [sign-in rule](crate::authentication::sign_in_rule) of the realm denies the user.
+        DeniedByRule "denied-by-rule",
     }
 }
 
@@ -100,26 +104,9 @@ impl AccessBlocker {
                 method,
                 AccessMethod::Password | AccessMethod::Certificate | AccessMethod::Passkey | AccessMethod::Provider
             ),
-            // Existing access continues so that the user can sign, but nothing new is issued.
-            Self::AupUnsigned => match method {
-                AccessMethod::Password
-                | AccessMethod::Certificate
-                | AccessMethod::Passkey
-                | AccessMethod::Provider
-                | AccessMethod::PasswordGrant
-                | AccessMethod::CertificateGrant
-                | AccessMethod::AuthorizationCode
-                | AccessMethod::DeviceCode
-                | AccessMethod::RefreshToken
-                | AccessMethod::TokenExchange
-                | AccessMethod::VomsProxy
-                | AccessMethod::VoMembers => true,
-                AccessMethod::PendingSignIn
-                | AccessMethod::OneTimeLink
-                | AccessMethod::PasswordChange
-                | AccessMethod::Session
-                | AccessMethod::AccessToken => false,
-            },
+            Self::HookPending => method.is_sign_in(),
+            // Existing access continues, so that the user can sign or an administrator can correct a mistaken rule.
+            Self::AupUnsigned | Self::DeniedByRule => method.issues_access(),
         }
     }
 
@@ -154,6 +141,8 @@ impl AccessBlocker {
                 };
                 aup.is_some_and(|aup| aup.is_blocked(&user.row, read.now()))
             }
+            // These depend on the request, so `sign_in_rule` and `hook` decide them.
+            Self::HookPending | Self::DeniedByRule => false,
             Self::ProfileIncomplete => {
                 let lacks_profile_fields = |realm: &Realm| !realm.profile_fields().missing(&user.row).is_empty();
                 let is_incomplete = match realm {
@@ -299,6 +288,7 @@ impl fmt::Display for UserBlockedError {
             AccessBlocker::AupUnsigned => {
                 write!(f, "User {name} needs to sign AUP for this organization in order to proceed.")
             }
+            AccessBlocker::HookPending | AccessBlocker::DeniedByRule => write!(f, "User {name} may not sign in."),
             AccessBlocker::ProfileIncomplete => {
                 write!(f, "User {name} has to complete their profile at the login page first.")
             }

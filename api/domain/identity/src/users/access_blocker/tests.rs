@@ -9,10 +9,12 @@ use crate::access::Caller;
 use crate::authentication::factor::testing::{
     enrol_app, fresh_challenge, new_authenticator, require_mfa, sign_challenge, sign_in, try_add_passkey,
 };
+use crate::authentication::hook::{self, HookAnswers, HookSecret, HookSettings};
 use crate::authentication::password::Passwords;
 use crate::authentication::password_reset_link::{self, LinkKind};
 use crate::authentication::required_action;
 use crate::authentication::session::{Amr, SessionParams};
+use crate::authentication::sign_in_rule::{self, RuleDefinition};
 use crate::authentication::signin::testing::{
     HOME_IP, begin_attempt, caller_from, complete_attempt, correct_password_hash,
 };
@@ -126,6 +128,25 @@ impl Fixture {
                 let url = Some("https://vo.example.org/rules".to_owned());
                 let patch = AupPatch { url, renewal: SignatureRenewal::Immediately, ..AupPatch::default() };
                 self.test_realm().transact(|tx| aup::set(tx, &vo(), &patch, &root())).unwrap();
+            }
+            AccessBlocker::HookPending => {
+                let settings = HookSettings {
+                    point: "sign_in".into(),
+                    url: "https://hr.example.org".into(),
+                    ..HookSettings::default()
+                };
+                self.test_realm()
+                    .transact(|tx| hook::set(tx, &vo(), "hr", &settings, HookSecret::Generate(&[1; 32]), &root()))
+                    .unwrap();
+            }
+            AccessBlocker::DeniedByRule => {
+                let rules = [RuleDefinition {
+                    name: "all".into(),
+                    condition: "true".into(),
+                    action: "deny".into(),
+                    message: String::new(),
+                }];
+                self.test_realm().transact(|tx| sign_in_rule::set(tx, &vo(), None, &rules, &root())).unwrap();
             }
             AccessBlocker::ProfileIncomplete => {
                 let profile_fields = Some("affiliation=mandatory".to_owned());
@@ -295,9 +316,12 @@ impl Fixture {
             AccessMethod::VomsProxy => Box::new(|| {
                 let result = fixture.store.with_view(|view| {
                     let vo = voms::get(view, &vo(), &self.vo)?.unwrap();
-                    voms::resolve_attributes(view, &vo, &self.certificate, &FqanRequest::default())
+                    let resolved = voms::resolve_attributes(view, &vo, &self.certificate, &FqanRequest::default())?;
+                    let query =
+                        voms::find_pending_hooks(view, &vo, &self.certificate, &resolved, &HookAnswers::default())?;
+                    Ok(resolved.is_ok() && query.is_none())
                 });
-                result.unwrap().is_ok()
+                result.unwrap()
             }),
             AccessMethod::VoMembers => Box::new(|| {
                 let listed = fixture.store.with_view(|view| {

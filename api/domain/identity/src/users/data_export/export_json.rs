@@ -13,6 +13,7 @@ use crate::authentication::trusted_device::TrustedDevice;
 use crate::clients::client::registration::ClientOwner;
 use crate::events::outbox::OutboxMessage;
 use crate::events::schedule::ScheduledEvent;
+use crate::lifecycle::certificate_request::CertificateRequest;
 use crate::lifecycle::client_use::ClientUse;
 use crate::lifecycle::deletion_request::DeletionRequest;
 use crate::lifecycle::group_request::GroupRequest;
@@ -160,7 +161,8 @@ to_export_json! {
         user_name, status = status_name(*status), end_time_ms, name, display_name, nick_name, profile_url, title, user_type,
         preferred_language, locale, timezone, emails, phones, addresses, photos, external_id, attributes, labels,
         administrator, reader, certificates, ssh_keys, linked, service_account, affiliation, aup_signed_ms, created_ms,
-        modified_ms, status_changed_ms, enterprise, roles, entitlements, assurance, website, gender, birthdate,
+        modified_ms, status_changed_ms, enterprise, roles, entitlements, assurance, home_organization,
+        website, gender, birthdate,
         managed = managed.as_deref().map_or(Value::Null, ToExportJson::to_export_json),
     }
     SourceLink {
@@ -178,7 +180,8 @@ to_export_json! {
     Attribute { name, value, provenance = provenance_name(*provenance), }
     Label { prefix, name, value, }
     Certificate {
-        subject, issuer, label, pem, primary, created_ms, modified_ms, provenance = provenance_name(*provenance),
+        subject, issuer, label, pem, primary, created_ms, modified_ms, proxy_expires_ms,
+        provenance = provenance_name(*provenance),
     }
     SshKey { value, fingerprint, label, primary, created_ms, modified_ms, provenance = provenance_name(*provenance), }
     LinkedIdentity {
@@ -197,7 +200,7 @@ to_export_json! {
         absolute_expires_ms as "absolute_end_ms", amr = amr_names(amr), ip as "address", user_agent,
         separate_evidence as "separate",
         idp_session as "institute" = json!(idp_session.as_deref().map(|idp| [&idp.idp_entity_id, &idp.name_id])),
-        - inherited_sid user created_revision trusted_device
+        - inherited_sid user created_revision trusted_device user_view
     }
     AuthenticationEvidence {
         method = amr_names(&[*method]), authenticated_at_ms as "at_ms",
@@ -224,9 +227,11 @@ to_export_json! {
     RegistrationRequest {
         user_name, given_name, family_name, email, notes, values, certificate, account_elsewhere, labels, language, groups, created_ms,
         changed_ms, expires_ms as "ends_ms", email_verified as "proved", reason,
+        hook_attributes = serde_json::json!(hook_attributes),
         - invitation account status link_hash message_id matching_user decided_by
     }
     GroupRequest { group, notes, reason, created_ms, changed_ms, reminded_ms, kept_until_ms, - user state }
+    CertificateRequest { subject, issuer, pem, label, notes, created_ms, - user }
     DeletionRequest { created_ms, rejected_ms, reason, }
     ClientUse { used_ms, }
     OutboxMessage {

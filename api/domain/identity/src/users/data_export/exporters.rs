@@ -14,6 +14,7 @@ use crate::clients::client::registration::ClientsOfOwner;
 use crate::events::outbox::{MessageState, Outbox};
 use crate::events::schedule::ScheduledEvents;
 use crate::ids::{GroupId, RealmId};
+use crate::lifecycle::certificate_request::CertificateRequestsOfUser;
 use crate::lifecycle::client_use::ClientUses;
 use crate::lifecycle::deletion_request::DeletionRequests;
 use crate::lifecycle::expiry::{ExpiryCause, ExpiryStage, ExpiryStates, LifecycleSubject};
@@ -28,6 +29,7 @@ use crate::tokens::scope_policy::RealmPolicies;
 use crate::users::admin_role::{RoleHolder, RolesOfHolder};
 use crate::users::app_role::AssignmentsOfHolder;
 use crate::users::group::{self, GroupsManagedBy, GroupsOfUser};
+use crate::users::user::stored_proxy::StoredProxies;
 use crate::users::user::{self, Provenance, Users};
 
 type ExportFn = fn(&View<'_>, &StoredRecord<Users>) -> Result<Value, AbortError>;
@@ -92,6 +94,15 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
             .iter()
             .map(|last| KeyFields(vec![("client_id", json!(last.key.2.as_str()))]).merge_with(&last.row))
             .collect())
+    }),
+    (tables::STORED_PROXIES, "stored_proxies", |view, user| {
+        let proxies = view.get::<StoredProxies>(&user.key)?.into_iter().flat_map(|list| list.row.proxies);
+        Ok(proxies
+            .map(|proxy| json!({ "subject": proxy.subject, "issuer": proxy.issuer, "expires_ms": proxy.expires_ms }))
+            .collect())
+    }),
+    (tables::CERTIFICATE_REQUESTS, "certificate_requests", |view, user| {
+        export_set::<CertificateRequestsOfUser>(view, &user.key, |request| Ok(request.row.to_export_json()))
     }),
     (tables::DELETION_REQUESTS, "deletion_request", |view, user| {
         Ok(view.get::<DeletionRequests>(&user.key)?.map_or(Value::Null, |request| request.row.to_export_json()))

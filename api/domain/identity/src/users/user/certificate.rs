@@ -1,6 +1,6 @@
 //! Adds and removes a user's X.509 certificates.
 
-use raft_store_core::{Read, StoredRecord, Tx};
+use raft_store_core::{Read, StoredRecord, Tx, TxDecision};
 
 use super::certificate_identity::CertificateIdentity;
 use super::linked_identity::{IdentityKind, LinkIdentityError, UnlinkIdentityError, commit_link, unlink_with};
@@ -63,6 +63,7 @@ pub fn add_certificate(
             created_ms: now,
             modified_ms: now,
             provenance: provenance.to_stored(),
+            proxy_expires_ms: 0,
         });
     }
     if primary {
@@ -91,12 +92,16 @@ pub fn remove_certificate(
     identity: &CertificateIdentity,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UnlinkIdentityError> {
-    unlink_with(tx, realm, id, IdentityKind::Certificate, caller, |row| {
+    let unlinked = unlink_with(tx, realm, id, IdentityKind::Certificate, caller, |row| {
         row.certificates.retain(|certificate| !identity.matches(certificate));
         if !row.certificates.iter().any(|certificate| certificate.primary)
             && let Some(first) = row.certificates.first_mut()
         {
             first.primary = true;
         }
-    })
+    })?;
+    if let TxDecision::Commit(Ok(user)) = &unlinked {
+        super::stored_proxy::remove_unlinked(tx, user)?;
+    }
+    Ok(unlinked)
 }

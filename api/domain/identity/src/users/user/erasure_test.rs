@@ -9,6 +9,7 @@ use raft_store_core::layout::{self, KeyKind};
 use raft_store_core::memory::PlainSealer;
 use raft_store_core::{Batch, ClusterLevel, Key as _, Keyspace, Kv as _, Table as _, TableId, Tx, TxDecision, View};
 
+use super::stored_proxy::{StoredProxies, StoredProxy, StoredProxyList};
 use super::tests::{create_user, new_user, uid};
 use super::*;
 use crate::authentication::factor::{SecondFactors, UserFactors};
@@ -20,6 +21,7 @@ use crate::clients::client::registration::{ClientOwner, ClientOwners, ClientRegi
 use crate::clients::client::{Client, Clients};
 use crate::events::schedule::{ScheduledEvent, ScheduledEvents, Transition};
 use crate::ids::{GroupId, RequestId, UserId};
+use crate::lifecycle::certificate_request::{CertificateRequest, CertificateRequests};
 use crate::lifecycle::client_use;
 use crate::lifecycle::deletion_request::{DeletionRequest, DeletionRequests};
 use crate::lifecycle::expiry::{ExpiryCause, ExpiryStage, ExpiryState, ExpiryStates, LifecycleSubject};
@@ -91,6 +93,11 @@ pub(crate) fn put_all_user_records(tx: &mut Tx<'_>, user_id: UserId, other: User
     client_use::record(tx, &(realm(), user_id, id("fts"))).unwrap();
     let deletion = DeletionRequest { created_ms: 1, ..DeletionRequest::default() };
     let _ = tx.put::<DeletionRequests>((realm(), user_id), deletion).unwrap();
+    let request =
+        CertificateRequest { user: user_id.0.to_vec(), created_ms: u64::MAX / 2, ..CertificateRequest::default() };
+    let _ = tx.put::<CertificateRequests>((realm(), RequestId([7; 16])), request).unwrap();
+    let proxies = vec![StoredProxy { expires_ms: u64::MAX / 2, ..StoredProxy::default() }];
+    let _ = tx.put::<StoredProxies>((realm(), user_id), StoredProxyList { proxies }).unwrap();
     // Only recovery codes, so that the user can still sign in with a password.
     let factors = UserFactors { recovery_codes: vec![vec![1; 32]], ..UserFactors::default() };
     let _ = tx.put::<SecondFactors>((realm(), user_id), factors).unwrap();

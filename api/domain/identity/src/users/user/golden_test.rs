@@ -66,6 +66,7 @@ pub(crate) fn fully_populated_user() -> User {
         administrator: true,
         reader: true,
         certificates: vec![Certificate {
+            proxy_expires_ms: 9,
             subject: "CN=a".into(),
             issuer: "CN=b".into(),
             label: "grid".into(),
@@ -125,6 +126,7 @@ pub(crate) fn fully_populated_user() -> User {
         roles: vec![ExternalRole { value: "r".into(), kind: "app".into(), display: "R".into(), primary: true }],
         entitlements: vec![ExternalRole { value: "e".into(), kind: "app".into(), display: "E".into(), primary: true }],
         assurance: vec!["https://refeds.org/assurance/IAP/high".into()],
+        home_organization: "lab.example".into(),
     }
 }
 

@@ -175,6 +175,7 @@ pub(super) fn commit_link(
     let (realm, id) = &stored.key;
     let before = UserByLinkedIdentity::keys(&stored.key, &stored.row);
     let now = UserByLinkedIdentity::keys(&stored.key, &row);
+    let is_existing = now.iter().all(|key| before.contains(key));
     for (_, kind_byte, first, second) in now.into_iter().filter(|key| !before.contains(key)) {
         if erasure::is_identity_of_erased(tx, realm, &(kind_byte, first, second))? {
             return fail(LinkIdentityError::Erased(kind));
@@ -183,7 +184,10 @@ pub(super) fn commit_link(
     let id = *id;
     match write(tx, stored.key, row)? {
         Some(stored) => {
-            let changes = json!({ "kind": kind.name() });
+            let changes = match kind {
+                IdentityKind::Certificate if is_existing => json!({ "kind": kind.name(), "existing": true }),
+                _ => json!({ "kind": kind.name() }),
+            };
             write_access.record_event(tx, "user.link_identity", &id.to_string(), changes)?;
             Ok(TxDecision::Commit(Ok(stored)))
         }

@@ -29,6 +29,7 @@ mod source_link;
 mod ssh_key;
 mod ssh_public_key;
 mod status;
+pub mod stored_proxy;
 mod update;
 pub(crate) mod validation;
 pub(crate) mod verify_email;

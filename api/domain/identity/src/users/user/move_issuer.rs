@@ -49,6 +49,7 @@ pub fn move_issuer(
                 issuer: to.normalised().as_str().to_owned(),
                 pem: String::new(),
                 modified_ms: now,
+                proxy_expires_ms: 0,
                 ..certificate
             }
         } else {

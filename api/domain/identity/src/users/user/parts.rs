@@ -255,6 +255,9 @@ pub struct Certificate {
     /// The source of the value, as a stored [`Provenance`].
     #[prost(int32, tag = "8")]
     pub provenance: i32,
+    /// The expiry of the [stored proxy](super::stored_proxy), as cluster time in ms; zero if there is none.
+    #[prost(uint64, tag = "9")]
+    pub proxy_expires_ms: u64,
 }
 
 /// The key kind of certificates in the index of linked identities.

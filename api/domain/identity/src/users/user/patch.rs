@@ -47,6 +47,7 @@ pub struct UserPatch {
     pub roles: Option<Vec<ExternalRole>>,
     pub entitlements: Option<Vec<ExternalRole>>,
     pub assurance: Option<Vec<String>>,
+    pub home_organization: Option<String>,
     pub website: Option<String>,
     pub gender: Option<String>,
     pub birthdate: Option<String>,
@@ -76,7 +77,10 @@ impl UserPatch {
     /// Returns whether the patch sets fields that tokens and attribute certificates carry, and that may grant the user
     /// permissions elsewhere.
     pub(super) const fn grants_permissions(&self) -> bool {
-        self.attributes.is_some() || self.labels.is_some() || self.assurance.is_some()
+        self.attributes.is_some()
+            || self.labels.is_some()
+            || self.assurance.is_some()
+            || self.home_organization.is_some()
     }
 
     /// Returns the permission needed to apply this patch to a user whose current record is `before`. The realm decides
@@ -165,6 +169,10 @@ impl UserPatch {
         if let Some(assurance) = &self.assurance {
             row.assurance = check_text_list("assurance", assurance)?;
         }
+        if let Some(domain) = &self.home_organization {
+            validation::check_text("homeOrganization", domain, 253)?;
+            row.home_organization.clone_from(domain);
+        }
         if let Some(emails) = &self.emails {
             row.emails = merge_emails(&row.emails, validation::check_emails(emails)?, provenance);
         }
@@ -207,6 +215,7 @@ pub fn changed_fields(old: &User, new: &User) -> Vec<&'static str> {
         ("roles", old.roles != new.roles),
         ("entitlements", old.entitlements != new.entitlements),
         ("assurance", old.assurance != new.assurance),
+        ("homeOrganization", old.home_organization != new.home_organization),
         ("website", old.website != new.website),
         ("gender", old.gender != new.gender),
         ("birthdate", old.birthdate != new.birthdate),

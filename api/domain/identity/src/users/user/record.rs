@@ -157,6 +157,9 @@ pub struct User {
     /// How well the user's identity was verified, as values of the REFEDS assurance framework.
     #[prost(string, repeated, tag = "34")]
     pub assurance: Vec<String>,
+    /// The domain name of the user's home organisation, as `schacHomeOrganization` states it.
+    #[prost(string, tag = "39")]
+    pub home_organization: String,
     /// The URL of the user's website.
     #[prost(string, tag = "35")]
     pub website: String,

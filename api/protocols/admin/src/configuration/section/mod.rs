@@ -3,11 +3,13 @@
 mod claims;
 mod clients;
 mod groups;
+mod hooks;
 mod identity_sources;
 mod policies;
 mod realm;
 mod roles;
 mod scopes;
+mod sign_in_rules;
 mod workload_issuers;
 
 use raft_store_core::{Read, Tx, View};
@@ -28,6 +30,8 @@ type NamePage = (Vec<String>, Option<String>);
 pub(super) struct PreparedInput {
     /// Random bytes for a new group's ID or a new client's secret.
     random: [u8; 64],
+    /// Random bytes for a new hook's signing key.
+    hook_key: [u8; 32],
     source_change: SourceChange,
     /// The metadata that a client's `saml_metadata_url` returned.
     saml_metadata: Option<String>,
@@ -38,6 +42,7 @@ pub(super) async fn prepare(context: &ConfigContext, desired: &DesiredItem) -> R
     let is_source = desired.section == ConfigSection::IdentitySources;
     Ok(PreparedInput {
         random,
+        hook_key: context.services.random().map_err(woad_http::UnavailableError::from)?,
         saml_metadata: if desired.section == ConfigSection::Clients {
             clients::fetch_metadata(context, desired).await?
         } else {
@@ -64,12 +69,15 @@ pub(super) fn list_names(
         ConfigSection::IdentitySources => identity_sources::list_names(view, context)?,
         ConfigSection::ClientClaims | ConfigSection::ScopeClaims => claims::list_names(view, context, section)?,
         ConfigSection::WorkloadIssuers => workload_issuers::list_names(view, context)?,
+        ConfigSection::ClientSignInRules => sign_in_rules::list_clients(view, context)?,
+        ConfigSection::Hooks => hooks::list_names(view, context)?,
         ConfigSection::Roles => roles::list_names(view, context)?,
         ConfigSection::ApplicationPolicies => policies::list_applications(view, context)?,
         ConfigSection::Realm
         | ConfigSection::Settings
         | ConfigSection::ScopePolicies
         | ConfigSection::ExchangePolicies
+        | ConfigSection::SignInRules
         | ConfigSection::Aup => {
             return Ok((vec![String::new()], None));
         }
@@ -101,6 +109,8 @@ pub(super) fn read(
             claims::read(read, context, &claims::parse_owner(section, name)?)
         }
         ConfigSection::WorkloadIssuers => workload_issuers::read(read, context, name),
+        ConfigSection::SignInRules | ConfigSection::ClientSignInRules => sign_in_rules::read(read, context, name),
+        ConfigSection::Hooks => hooks::read(read, context, name),
         ConfigSection::Roles => roles::read(read, context, name),
         ConfigSection::ApplicationPolicies => policies::read_application_policies(read, context, name),
         ConfigSection::ScopePolicies => policies::read_scope_policies(read, context).map(Some),
@@ -141,6 +151,7 @@ pub(super) fn list_warnings(
             warnings.extend(woad_admin_api::client::find_warning(&desired.name, fields));
             Ok(warnings)
         }
+        (ConfigSection::Hooks, Some(fields)) => hooks::list_warnings(view, context, desired, fields),
         _ => Ok(Vec::new()),
     }
 }
@@ -162,10 +173,8 @@ pub(super) fn write(
         })
         .into());
     }
-    if let Some(field) =
-        secrets.keys().next().filter(|_| !matches!(section, ConfigSection::Clients | ConfigSection::IdentitySources))
-    {
-        return Err(bad_request(format!("{field}: only clients and identity sources have secrets")).into());
+    if let Some(field) = secrets.keys().next().filter(|_| !section.has_secrets()) {
+        return Err(bad_request(format!("{field}: only clients, identity sources and hooks have secrets")).into());
     }
     let Some(fields) = &desired.fields else {
         old.map_or(Ok(()), |old| delete(tx, context, desired, old))?;
@@ -186,6 +195,10 @@ pub(super) fn write(
             claims::write(tx, context, &claims::parse_owner(*section, name)?, fields)?;
         }
         ConfigSection::WorkloadIssuers => workload_issuers::write(tx, context, name, fields)?,
+        ConfigSection::SignInRules | ConfigSection::ClientSignInRules => {
+            sign_in_rules::write(tx, context, name, fields)?;
+        }
+        ConfigSection::Hooks => return hooks::write(tx, context, desired, fields, &prepared.hook_key),
         ConfigSection::Roles => roles::write(tx, context, name, fields)?,
         ConfigSection::ApplicationPolicies => policies::write_application_policies(tx, context, name, fields)?,
         ConfigSection::ScopePolicies => policies::write_scope_policies(tx, context, fields)?,
@@ -213,6 +226,10 @@ fn delete(
             claims::write(tx, context, &claims::parse_owner(*section, name)?, &serde_json::Map::new())
         }
         ConfigSection::WorkloadIssuers => workload_issuers::delete(tx, context, name),
+        ConfigSection::SignInRules | ConfigSection::ClientSignInRules => {
+            sign_in_rules::write(tx, context, name, &serde_json::Map::new())
+        }
+        ConfigSection::Hooks => hooks::delete(tx, context, name),
         ConfigSection::Roles => roles::delete(tx, context, name),
         ConfigSection::ApplicationPolicies => {
             policies::write_application_policies(tx, context, name, &serde_json::Map::new())

@@ -117,6 +117,7 @@ fn to_error_response(error: IamError) -> ErrorResponse {
         IamError::Unavailable(cause) => cause.text().to_owned(),
         IamError::Bearer(cause) => cause.to_string(),
         IamError::Rejected(cause) => cause.to_string(),
+        IamError::Unauthorized(reason) => (*reason).to_owned(),
         IamError::Denied => "Access is denied".to_owned(),
     };
     let status = error.respond(woad_http::ErrorFormat::Scim).into_response().status().as_str().to_owned();

@@ -97,5 +97,8 @@ pub(crate) const fn failure_key(failure: SignInFailure) -> &'static str {
         SignInFailure::SourceUnavailable => "user-failure-source-unavailable",
         SignInFailure::ActionRequired => "user-failure-action-required",
         SignInFailure::Throttled => "user-failure-throttled",
+        SignInFailure::DeniedByRule => "user-failure-rule",
+        SignInFailure::DeniedByHook => "user-failure-hook",
+        SignInFailure::HookFailed => "user-failure-hook-failed",
     }
 }

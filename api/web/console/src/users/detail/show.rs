@@ -94,6 +94,15 @@ fn build_page(
             .map(|section| section.paginate(request, max_rows))
             .collect()
     };
+    let mut menu_buttons = if can_read { account_sections::extra_buttons(request, view, user)? } else { Vec::new() };
+    if woad_identity::access::can_view_user(view, request.realm(), &request.caller, id)? {
+        menu_buttons.push(SectionButton {
+            text: request.lang().text("user-view-start"),
+            action: format!("{}/view", href(id)),
+            fields: Vec::new(),
+            class: "",
+        });
+    }
     Ok(UserPage {
         csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         layout,
@@ -105,7 +114,7 @@ fn build_page(
         main_sections: visible(main_sections),
         side_sections: visible(side_sections),
         danger_zone: Some(account_sections::danger_section(request, view, user)?).filter(|section| !section.is_empty()),
-        menu_buttons: if can_read { account_sections::extra_buttons(request, view, user)? } else { Vec::new() },
+        menu_buttons,
         audit_log_url: request.has_permission(view, Permission::ReadAudit)?.then(|| format!("/history?person={id}")),
     })
 }

@@ -110,8 +110,8 @@ impl SummaryBuilder<'_, '_> {
     /// Returns the tone, and the message keys of the headline and the advice.
     fn message_keys(&self) -> (&'static str, &'static str, Option<&'static str>) {
         use AccessBlocker::{
-            AupUnsigned, Expired, FactorMissing, FactorNotVerified, ProfileIncomplete, Suspended, TemporaryPassword,
-            Unconfirmed,
+            AupUnsigned, DeniedByRule, Expired, FactorMissing, FactorNotVerified, HookPending, ProfileIncomplete,
+            Suspended, TemporaryPassword, Unconfirmed,
         };
         use SignInVerdict::{Allowed, Blocked, Delayed, NoMethod};
         let (tone, headline, advice) = match self.verdict {
@@ -121,6 +121,7 @@ impl SummaryBuilder<'_, '_> {
             Blocked(Suspended) => ("bad", "user-verdict-suspended", "user-advice-suspended"),
             Blocked(Expired) => ("bad", "user-verdict-expired", "user-advice-expired"),
             Blocked(Unconfirmed) => ("bad", "user-verdict-unconfirmed", "user-advice-unconfirmed"),
+            Blocked(DeniedByRule) => ("bad", "user-failure-rule", "user-advice-rule"),
             Blocked(TemporaryPassword) => ("warn", "user-verdict-action", "user-temporary-password"),
             Blocked(FactorMissing) => ("warn", "user-verdict-action", "user-needs-factor"),
             Blocked(AupUnsigned) => ("warn", "user-verdict-action", "user-has-to-sign"),
@@ -128,6 +129,12 @@ impl SummaryBuilder<'_, '_> {
             NoMethod if self.status.is_password_allowed => ("warn", "user-verdict-no-method", "user-advice-no-method"),
             NoMethod => ("warn", "user-verdict-no-method", "user-advice-no-passwords"),
             Delayed(_) => ("warn", "user-verdict-delayed", "user-advice-delayed"),
+            Allowed if self.has_failed_with(&[SignInFailure::DeniedByRule]) => {
+                ("warn", "user-verdict-failing", "user-advice-rule")
+            }
+            Allowed if self.has_failed_with(&[SignInFailure::DeniedByHook, SignInFailure::HookFailed]) => {
+                ("warn", "user-verdict-failing", "user-advice-hook")
+            }
             Allowed if self.has_failed_with(&[SignInFailure::WrongFactor]) => {
                 ("warn", "user-verdict-failing", "user-advice-factor")
             }
@@ -139,7 +146,7 @@ impl SummaryBuilder<'_, '_> {
             }
             Allowed if self.status.is_source_required => ("warn", "user-verdict-source", "user-advice-renew"),
             Allowed if self.has_failed_with(&UNUSABLE_METHOD) => ("warn", "user-verdict-failing", "user-advice-method"),
-            Allowed | Blocked(FactorNotVerified) => return ("good", "user-verdict-allowed", None),
+            Allowed | Blocked(FactorNotVerified | HookPending) => return ("good", "user-verdict-allowed", None),
         };
         (tone, headline, Some(advice))
     }

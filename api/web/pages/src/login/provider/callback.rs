@@ -26,7 +26,7 @@ use super::failure::ProviderFailureReason;
 use super::rejection::{log_and_redirect, reject};
 use super::start::{FORCE_LOGIN, MFA, redirect_to_hinted, repeat_url};
 use crate::error::PageError;
-use crate::login::{new_session, record_credential_failure, redirect_after_login};
+use crate::login::{new_session, record_credential_failure, redirect_after_login, render_hook_rejection};
 use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
 use crate::{page, saved_target};
@@ -185,10 +185,18 @@ pub(crate) async fn complete_sign_in(
             return redirect_unlinked(page_request, &unlinked, login_state.is_linking, continuation).await;
         }
         Err(UpstreamLoginError::Connector(error)) if error.is_internal() => return Err(page_request.unavailable(error)),
+        Err(UpstreamLoginError::Hook(rejection)) => {
+            return render_hook_rejection(
+                page_request,
+                rejection,
+                urls::build("/login", &[("continue", continuation)]),
+            )
+            .await;
+        }
         Err(rejection) => rejection,
     };
     let failure = match rejection {
-        UpstreamLoginError::Connector(_) => ProviderFailureReason::Unavailable,
+        UpstreamLoginError::Connector(_) | UpstreamLoginError::Hook(_) => ProviderFailureReason::Unavailable,
         UpstreamLoginError::NotListed => ProviderFailureReason::AccountInactive,
         UpstreamLoginError::AdmissionRuleNotMet => ProviderFailureReason::RuleNotMet,
         UpstreamLoginError::InsufficientClaims(MappingError::GroupOverage(_)) => ProviderFailureReason::GroupsOmitted,

@@ -77,7 +77,7 @@ pub(crate) fn list_buttons(
     first: Option<&str>,
 ) -> Result<Vec<ProviderButton>, AbortError> {
     let is_visible = |source: &SourceConfig| {
-        source.kind.is_provider() && (source.is_on(source_setting::BUTTON) || first == Some(source.id.as_str()))
+        source.is_sign_in_provider() && (source.is_on(source_setting::BUTTON) || first == Some(source.id.as_str()))
     };
     let build_button = |connector: &Arc<SourceConnector>| {
         let source = connector.source();
@@ -145,7 +145,7 @@ pub(crate) async fn start_sign_in(
     let page_request = PageRequest::new(services, call);
     let realm = &page_request.call.realm;
     let continuation = page_request.call.query.get("continue").unwrap_or_default();
-    let is_requested = |source: &SourceConfig| source.kind.is_provider() && source.id.as_str() == path.source;
+    let is_requested = |source: &SourceConfig| source.is_sign_in_provider() && source.id.as_str() == path.source;
     let load = |view: &View<'_>| {
         let connector = SourceConnector::list_enabled(&page_request.services, view, &realm.key, is_requested)?.pop();
         let return_target = ReturnTarget::open(view, realm, continuation)?;

@@ -1,14 +1,17 @@
 //! SAML single sign-on: an application's authentication request, and the page that posts our response to it.
 
 use axum::response::Response;
-use raft_store_core::{Freshness, Read as _, TxDecision};
+use raft_store_core::{Freshness, Read as _, TxDecision, View};
+use woad_connectors::hooks::HookClient;
 use woad_http::page::{PageCall, PageErrorKind, PageRenderer as _, UploadCall};
 use woad_http::{Services, WithPath};
 use woad_identity::ClientId;
+use woad_identity::authentication::hook;
 use woad_identity::protocols::oauth::authorize::FormPostResponse;
 use woad_identity::protocols::saml_idp::{
     self, AssertionContent, FailureStatus, PendingSamlRequest, ReceivedMessage, SamlError,
 };
+use woad_identity::realms::realm;
 
 use super::metadata::{load_identity_provider, reject};
 use crate::error::{DefaultPageRenderer, PageError};
@@ -86,9 +89,24 @@ async fn resolve_outcome(
             pending.request.passive && query.get("error").is_some_and(|error| error.ends_with("_required"));
         return Ok(Some(Err(if needs_interaction { FailureStatus::NoPassive } else { FailureStatus::RequestDenied })));
     };
-    let redeemed = page_request.transact(|tx| match page_request.session(tx)? {
-        Some(session) => saml_idp::redeem_code_for_assertion(tx, &page_request.call.realm, pending, code, &session),
-        None => Ok(TxDecision::NoWrite(None)),
+    let realm = &page_request.call.realm.key;
+    let mut hooks = HookClient::new(&page_request.services, &page_request.call.context);
+    let find_hooks = |view: &View<'_>| match realm::get(view, realm)? {
+        Some(realm) => hook::find_for_code(view, &realm, code, saml_idp::HOOK_GRANT_TYPE, hooks.answers()),
+        None => Ok(None),
+    };
+    if page_request.call.realm.row.extension_use().token_hooks
+        && let Some(query) = page_request.view(Freshness::Linearizable, find_hooks).await?
+        && let Err(rejection) = hooks.ask(&query).await
+    {
+        rejection.into_denial().map_err(|cause| page_request.unavailable(cause))?;
+        return Ok(Some(Err(FailureStatus::RequestDenied)));
+    }
+    let redeemed = page_request.transact(|tx| match (realm::get(tx, realm)?, page_request.session(tx)?) {
+        (Some(realm), Some(session)) => {
+            saml_idp::redeem_code_for_assertion(tx, &realm, pending, code, &session, hooks.answers())
+        }
+        _ => Ok(TxDecision::NoWrite(None)),
     });
     redeemed.await
 }

@@ -78,7 +78,7 @@ pub fn list_expired(view: &View<'_>) -> Result<Vec<(RealmId, ClientId)>, AbortEr
 pub fn has_administrator_decision(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
     let Some(StoredRecord { row, .. }) = client::get(read, realm, id)? else { return Ok(false) };
     if row.document.is_none() {
-        return Ok(row.restrict_access || row.has_custom_claims || row.logo_hash.is_some());
+        return Ok(row.restrict_access || row.has_extensions() || row.logo_hash.is_some());
     }
     Ok(row.overrides_document() || !list_referrers(read, realm, &ReferenceTarget::Client(id.to_string()))?.is_empty())
 }

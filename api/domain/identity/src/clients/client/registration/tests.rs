@@ -130,7 +130,7 @@ fn the_realm_setting_decides_who_may_register() {
 fn only_an_operator_grants_privileged_scopes() {
     let fixture = setup_with_registrants(ClientRegistrationPolicy::Anyone);
     let default_scopes = "openid profile email address phone offline_access eduperson_scoped_affiliation \
-                 eduperson_entitlement entitlements eduperson_assurance groups wlcg.groups storage.read:/data";
+                 eduperson_entitlement entitlements eduperson_assurance groups schac_home_organization wlcg.groups storage.read:/data";
     for (requested, granted, rejected) in [
         (None, default_scopes, ""),
         (Some(""), default_scopes, ""),

@@ -40,6 +40,7 @@ fn standard_scope_of(claim: &str) -> Option<&'static str> {
         "attr" => "attr",
         "ssh_keys" => "ssh-keys",
         "eduperson_assurance" => "eduperson_assurance",
+        "schac_home_organization" => "schac_home_organization",
         "eduperson_scoped_affiliation" => "eduperson_scoped_affiliation",
         "voperson_scoped_affiliation" => "voperson_scoped_affiliation",
         "voperson_external_affiliation" => "voperson_external_affiliation",

@@ -160,9 +160,10 @@ impl From<IssueTokenError> for AuthorizeError {
             IssueTokenError::UserNotFound | IssueTokenError::UserBlocked(_) => Self::AccessDenied,
             IssueTokenError::ClientAccessDenied(denial) => denial.into(),
             IssueTokenError::SecondFactorRequired => Self::SecondFactorRequired,
-            IssueTokenError::TooLarge | IssueTokenError::CustomClaim(_) | IssueTokenError::MissingBinding(_) => {
-                Self::TokenNotIssuable(message)
-            }
+            IssueTokenError::TooLarge
+            | IssueTokenError::CustomClaim(_)
+            | IssueTokenError::HooksPending(_)
+            | IssueTokenError::MissingBinding(_) => Self::TokenNotIssuable(message),
         }
     }
 }

@@ -11,6 +11,7 @@ use super::request::AuthorizationRequest;
 use super::response_target::{ResponseTarget, find_client_and_target};
 use crate::access::{AccessSubject, ClientAccessDenial};
 use crate::authentication::session::LiveSession;
+use crate::authentication::sign_in_rule::RuleTarget;
 use crate::authentication::trusted_device;
 use crate::authentication::{backchannel_logout, factor};
 use crate::clients::client::registration::document::FetchedDocument;
@@ -21,7 +22,7 @@ use crate::tokens::audience::Audience;
 use crate::tokens::consent;
 use crate::tokens::grant::Grant;
 use crate::tokens::scope::{ScopeList, check_requested};
-use crate::tokens::token::{self, IssueTokenError, PreviewRequest};
+use crate::tokens::token::{self, IssueTokenError, PreviewRequest, UserAuthentication};
 use crate::users::user::Users;
 use crate::{RecordKey as _, access};
 
@@ -197,17 +198,13 @@ pub(super) fn evaluate_with(
             }))
         });
     };
-    match check_admission(read, &realm.row, &client, session, request)? {
-        Ok(()) => {}
+    let user = session.user().key.1;
+    let scopes = match admit_session(read, realm, &client, session, GrantType::AuthorizationCode, request)? {
+        Ok(scopes) => scopes,
         Err(AuthorizeError::ClientAccessDenied(denial)) if !silent => {
             return Ok(AuthorizeDecision::ClientAccessDenied(denial));
         }
         Err(AuthorizeError::SecondFactorRequired) if !silent => return Ok(AuthorizeDecision::SecondFactor),
-        Err(error) => return Ok(target.build_error_response(error)),
-    }
-    let user = session.user().key.1;
-    let scopes = match grantable_scopes(read, realm, &client, user, GrantType::AuthorizationCode, request)? {
-        Ok(scopes) => scopes,
         Err(AuthorizeError::AupUnsigned) if !silent => return Ok(AuthorizeDecision::SignAup),
         Err(error) => return Ok(target.build_error_response(error)),
     };
@@ -300,10 +297,34 @@ fn check_transport(client: &Client, target: &ResponseTarget, request: &Authoriza
     }
 }
 
+/// Admits a session's user to a client, and returns the scopes that they can grant it. The sign-in rules come last,
+/// because they can read those scopes.
+pub(crate) fn admit_session(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    client: &StoredRecord<Clients>,
+    session: &LiveSession,
+    grant: GrantType,
+    request: &AuthorizationRequest,
+) -> Result<Result<ScopeList, AuthorizeError>, AbortError> {
+    if let Err(error) = check_admission(read, &realm.row, client, session, request)? {
+        return Ok(Err(error));
+    }
+    let scopes = match grantable_scopes(read, realm, client, session.user().id(), grant, request)? {
+        Ok(scopes) => scopes,
+        Err(error) => return Ok(Err(error)),
+    };
+    let audience = request.effective_audience(&client.row);
+    let target = RuleTarget { client, audiences: audience.values(), scopes: &scopes };
+    let user =
+        UserAuthentication { user: session.user().id(), amr: session.amr(), upstream_acr: session.upstream_acr() };
+    Ok(token::check_user_rules(read, realm, user, target)?.map_or(Ok(scopes), |error| Err(error.into())))
+}
+
 /// Checks that the session's user has access to the client and the audiences, and then that their authentication
 /// satisfies the client, the request and the realm's current settings. A request can only raise the requirements of the
 /// other two, because anyone can change it in the browser's URL.
-pub(crate) fn check_admission(
+fn check_admission(
     read: &impl Read,
     realm: &Realm,
     client: &StoredRecord<Clients>,
@@ -358,7 +379,7 @@ pub(crate) fn check_scopes(
 }
 
 /// Returns the scopes that a user can grant a client with this request. The list is never empty.
-pub(crate) fn grantable_scopes(
+fn grantable_scopes(
     read: &impl Read,
     realm: &StoredRecord<Realms>,
     client: &StoredRecord<Clients>,

@@ -31,9 +31,7 @@ pub use evaluate::{
     ApprovedGrant, AuthorizeContext, AuthorizeDecision, ConsentPrompt, LoginPrompt, evaluate, evaluate_error,
     resolve_redirect_uri,
 };
-pub(crate) use evaluate::{
-    check_admission, check_scopes, grantable_scopes, is_session_acceptable, needs_second_factor,
-};
+pub(crate) use evaluate::{admit_session, check_scopes, is_session_acceptable, needs_second_factor};
 pub use incoming::{IncomingRequest, SignedRequest};
 pub use login_requirements::LoginRequirements;
 pub use par::{PUSHED_REQUEST_LIFETIME_SECONDS, PushedRequest, PushedRequests, RequestUri, open_pushed, push, resume};

@@ -123,11 +123,7 @@ pub(super) fn build_prompt(
             UserCodeError::LoginRequired
         }));
     }
-    if let Err(error) = authorize::check_admission(read, &realm.row, &client, session, &request)? {
-        return Ok(Err(UserCodeError::Denied(error)));
-    }
-    let user = session.user().key.1;
-    let scopes = authorize::grantable_scopes(read, realm, &client, user, GrantType::DeviceCode, &request)?;
+    let scopes = authorize::admit_session(read, realm, &client, session, GrantType::DeviceCode, &request)?;
     Ok(scopes.map_err(UserCodeError::Denied).map(|scopes| DeviceConsentPrompt {
         client,
         scopes,

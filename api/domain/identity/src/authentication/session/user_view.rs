@@ -1,0 +1,86 @@
+//! Lets an administrator view a user's own pages, read-only and for a limited time (ADR 0079).
+
+use raft_store_core::{AbortError, Read, Tx, TxDecision};
+use serde_json::{Value, json};
+
+use super::record::{Session, Sessions, UserView};
+use super::validation::{self, LiveSession};
+use crate::access::{self, Caller, WriteAccess};
+use crate::ids::{RealmId, UserId};
+use crate::realms::realm;
+use crate::users::user;
+use crate::{TxResult, fail};
+
+/// The realm does not allow the view, or the user does not exist.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("this user's pages cannot be viewed")]
+pub struct UserViewError;
+
+fn load_session(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Option<LiveSession>, AbortError> {
+    Ok(caller.session_hash().map(|hash| validation::validate(read, realm, hash)).transpose()?.and_then(Result::ok))
+}
+
+fn store(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    session: &LiveSession,
+    user_view: Option<UserView>,
+) -> Result<(), AbortError> {
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
+    tx.put::<Sessions>((realm.clone(), *session.hash()), Session { user_view, ..session.record().clone() }).map(drop)
+}
+
+/// Starts a view in the caller's session, for as long as the realm allows.
+///
+/// # Errors
+/// Inner error: see [`UserViewError`]. Outer error: the caller may not view this user, or storage fails.
+pub fn start(tx: &mut Tx<'_>, realm: &RealmId, id: UserId, caller: &Caller) -> TxResult<(), UserViewError> {
+    let write_access = access::authorize_user_view(tx, realm, caller, id)?;
+    let minutes = realm::get(tx, realm)?.map_or(0, |realm| realm.row.view_as_user_minutes);
+    let Some(session) = load_session(tx, realm, caller)?.filter(|_| minutes != 0) else { return fail(UserViewError) };
+    if user::get(tx, realm, id)?.is_none() {
+        return fail(UserViewError);
+    }
+    let view = UserView { user: id.0.to_vec(), expires_ms: tx.now().plus_ms(u64::from(minutes) * 60_000).0 };
+    store(tx, realm, &session, Some(view))?;
+    write_access.record_event(tx, "user.view_start", &id.to_string(), json!({ "minutes": minutes }))?;
+    Ok(TxDecision::Commit(Ok(())))
+}
+
+/// Ends the view in the caller's session, and returns the user who was viewed.
+///
+/// # Errors
+/// Inner error: the session has no view.
+pub fn stop(tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> TxResult<UserId, UserViewError> {
+    let Some(session) = load_session(tx, realm, caller)? else { return fail(UserViewError) };
+    let Some(id) = session.record().user_view.as_ref().map(UserView::user_id).transpose()? else {
+        return fail(UserViewError);
+    };
+    store(tx, realm, &session, None)?;
+    WriteAccess::from_verified_secret(realm, caller).record_event(
+        tx,
+        "user.view_stop",
+        &id.to_string(),
+        Value::Null,
+    )?;
+    Ok(TxDecision::Commit(Ok(id)))
+}
+
+/// Returns a stand-in for the viewed user's session, while the view lasts and is still permitted. The caller that is
+/// created from it can change nothing.
+///
+/// # Errors
+/// When storage fails.
+pub fn resolve(read: &impl Read, session: &LiveSession) -> Result<Option<LiveSession>, AbortError> {
+    let realm = &session.user().key.0;
+    let Some(view) = session.record().user_view.as_ref().filter(|view| read.now().0 < view.expires_ms) else {
+        return Ok(None);
+    };
+    let id = view.user_id()?;
+    if !access::can_view_user(read, realm, &Caller::session(session, None, ""), id)? {
+        return Ok(None);
+    }
+    user::get(read, realm, id)?
+        .map(|user| LiveSession::new(*session.hash(), session.record().clone(), user))
+        .transpose()
+}

@@ -1,0 +1,148 @@
+//! Tests of sign-in rules. `voms/access_methods.rs` tests them with every way of signing in.
+
+use anyhow::{Result, ensure};
+use serde_json::{Value, json};
+
+use crate::extension_fixture::{ExtensionFixture, SCOPE, expect_page, has_session};
+use crate::fixture::decode_claims;
+
+impl ExtensionFixture {
+    fn set_rule(&self, options: &str, condition: &str) -> Result<String> {
+        self.woadctl_with(&format!("sign-in-rule set main {options}"), &["--if", condition])
+    }
+
+    fn explain_mira(&self) -> Result<Value> {
+        let args = "explain token --realm main --client wiki --user mira -o json";
+        Ok(serde_json::from_str(&self.woadctl_with(args, &["--scope", SCOPE])?)?)
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn first_matching_rule_decides_and_a_trial_saves_nothing() -> Result<()> {
+    let fixture = ExtensionFixture::new().await?;
+    let tokens = fixture.sign_in().await?;
+    for command in ["group create main guests", "member add main guests mira"] {
+        fixture.woadctl(command)?;
+    }
+    let deny = "no-guests --action deny --message Ask-<HR>";
+    let trial = fixture.set_rule(&format!("{deny} --try mira"), "'guests' in groups")?;
+    ensure!(trial.contains("outcome: deny") && trial.contains("'no-guests' of the realm"), "{trial}");
+    fixture.sign_in().await?;
+
+    fixture.set_rule(deny, "'guests' in groups")?;
+    let (browser, page) = fixture.visit(&fixture.mira).await?;
+    expect_page(&page, 403, "Ask-&#60;HR&#62;")?;
+    ensure!(!has_session(&browser));
+    fixture.refresh(&tokens).await?.expect_status(400)?;
+    ensure!(fixture.explain_mira()?["sign_in_rules"][0]["rule"] == "no-guests");
+
+    // The rule follows its group, and protects it.
+    fixture.admin_request("PATCH", "/groups/name:guests", &json!({ "leaf": "visitors" })).await?.expect_status(200)?;
+    ensure!(fixture.woadctl("sign-in-rule list main")?.contains("'visitors' in groups"));
+    let membership = "/groups/name:visitors/members/name:mira";
+    fixture.admin_request("DELETE", membership, &Value::Null).await?;
+    fixture.assert_woadctl_fails("group delete main visitors --yes", "no-guests")?;
+    fixture.admin_request("PUT", membership, &Value::Null).await?.expect_status(200)?;
+
+    fixture.set_rule("exception --action ALLOW --position 1", "user.username == 'mira'")?;
+    fixture.refresh(&tokens).await?.expect_status(200)?;
+    fixture.woadctl("sign-in-rule delete main exception --yes")?;
+    expect_page(&fixture.visit(&fixture.mira).await?.1, 403, "Ask-")?;
+    fixture.base.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn client_rule_holds_for_its_audience_and_can_require_a_second_factor() -> Result<()> {
+    let fixture = ExtensionFixture::new().await?;
+    let tokens = fixture.sign_in().await?;
+    fixture.set_rule("closed --client todo --action deny", "true")?;
+    let form = [("grant_type", "refresh_token"), ("refresh_token", &tokens.refresh_token), ("audience", "todo")];
+    let denied = fixture.wiki.request_token(fixture.endpoint(), &form).await?.expect_status(400)?;
+    ensure!(denied.body.contains("'closed' of the client todo"), "{denied:?}");
+    fixture.endpoint().obtain_token(&fixture.todo_client).await?;
+    fixture.sign_in().await?;
+
+    fixture.set_rule("strong --client wiki --action require-mfa", "'profile' in scopes")?;
+    fixture.refresh(&tokens).await?.expect_status(400)?;
+    let (_, page) = fixture.visit(&fixture.mira).await?;
+    ensure!(page.response().is_ok() && page.parameter("code").is_empty(), "{page:?}");
+    let trial = |options: &str| fixture.woadctl(&format!("sign-in-rule try main --user mira --client wiki {options}"));
+    ensure!(trial("--scope profile")?.contains("outcome: require_mfa") && trial("--mfa")?.contains("outcome: allow"));
+    ensure!(trial("--scope openid")?.contains("no rule applies"));
+    fixture.base.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn previewed_claim_is_identical_to_the_claim_in_the_token() -> Result<()> {
+    let fixture = ExtensionFixture::new().await?;
+    let expression = "{'login': user.username | upper, 'client': client.id, 'methods': amr}";
+    fixture.woadctl_with(
+        "claim set main facts --client wiki --type object --destination access-token --expression",
+        &[expression],
+    )?;
+    let issued = decode_claims(&fixture.sign_in().await?.access_token)?;
+    assert_eq!(issued["facts"]["login"], "MIRA");
+    assert_eq!(fixture.explain_mira()?["access_token_claims"]["facts"], issued["facts"]);
+    fixture.base.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn preview_and_request_agree_on_a_nested_value_in_a_condition() -> Result<()> {
+    let fixture = ExtensionFixture::new().await?;
+    fixture.set_rule("untrained --client wiki --action deny", "attributes.training[0] != 'passed'")?;
+    for (value, verdict) in [("passed", "issued"), ("failed", "refused")] {
+        fixture.woadctl(&format!("user attribute set main mira training={value}"))?;
+        assert_eq!(fixture.explain_mira()?["verdict"], verdict);
+        assert_eq!(fixture.visit(&fixture.mira).await?.1.parameter("code").is_empty(), verdict == "refused");
+    }
+    fixture.base.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn condition_that_reads_a_missing_attribute_denies_access() -> Result<()> {
+    let fixture = ExtensionFixture::new().await?;
+    let tokens = fixture.sign_in().await?;
+    fixture.set_rule("banned --action deny", "attributes.banned[0] == 'yes'")?;
+    expect_page(&fixture.visit(&fixture.mira).await?.1, 403, "Access denied")?;
+    fixture.refresh(&tokens).await?.expect_status(400)?;
+    let explained = fixture.explain_mira()?;
+    ensure!(
+        explained["why"].as_str().is_some_and(|why| why.contains("'banned'") && why.contains("condition fails")),
+        "{explained}"
+    );
+    fixture.set_rule("banned", "'yes' in attributes.banned")?;
+    fixture.refresh(&tokens).await?.expect_status(200)?;
+    fixture.base.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn invalid_and_outdated_lists_are_rejected_and_files_keep_the_order() -> Result<()> {
+    let fixture = ExtensionFixture::new().await?;
+    for (condition, action, status, expected) in [
+        ("user.username", "deny", 400, "true or false"),
+        ("'a' in groups", "deny", 404, "there is no group"),
+        ("groups | length > 1", "deny", 400, "one name at a time"),
+        ("client.id == 'wiki'", "deny", 400, "add the rule to a client"),
+        ("attributes.status == 'left'", "deny", 400, "is a list"),
+        ("'left' != attributes['status']", "deny", 400, "is a list"),
+        ("true", "block", 400, "is not allow, deny or require_mfa"),
+    ] {
+        let body = json!({ "rules": [{ "name": "r", "condition": condition, "action": action }] });
+        let response = fixture.admin_request("PUT", "/sign-in-rules", &body).await?.expect_status(status)?;
+        ensure!(response.body.contains(expected), "{condition}: {response:?}");
+    }
+    let [allow, deny] =
+        ["allow", "deny"].map(|action| json!({ "name": action, "condition": "true", "action": action }));
+    let to_file = |rules: [&Value; 2]| {
+        json!({ "sign_in_rules": {}, "client_sign_in_rules": { "wiki": { "rules": rules } } }).to_string()
+    };
+    fixture.apply_config(&to_file([&allow, &deny]))?;
+    assert_eq!(fixture.explain_mira()?["verdict"], "issued");
+    fixture.apply_config(&to_file([&deny, &allow]))?;
+    assert_eq!(fixture.explain_mira()?["verdict"], "refused");
+    let outdated = json!({ "rules": [], "expected": [allow, deny] });
+    fixture.admin_request("PUT", "/clients/wiki/sign-in-rules", &outdated).await?.expect_status(409)?;
+    fixture.apply_config("client_sign_in_rules: {}")?;
+    fixture.sign_in().await?;
+    fixture.base.cluster.finish().await
+}
