@@ -94,6 +94,8 @@ async fn export_with_missing_user_files_aborts_before_any_write() -> Result<()> 
     for path in ["export", "export/x-realm.json"] {
         fixture.import(&format!("keycloak --export {path}")).await?.assert_aborted("x-users-0.json does not exist")?;
     }
+    fixture.write_file("other/realm-import.json", json!({ "realm": "x" }).to_string())?;
+    fixture.import("keycloak --export other").await?.assert_aborted("pass the file itself")?;
     assert!(fixture.list_user_names().await?.is_empty() && fixture.get_json("/clients/app").await.is_err());
     fixture.cluster.finish().await
 }

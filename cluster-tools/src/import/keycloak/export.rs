@@ -73,7 +73,11 @@ fn select_realm(mut items: Vec<Value>, requested: Option<&str>) -> Result<Value,
     });
     match items.pop().filter(|_| items.is_empty()) {
         Some(realm) => Ok(realm),
-        None if names.is_empty() => Err(CliError::Aborted("this export contains no Keycloak realm".to_owned())),
+        None if names.is_empty() => Err(CliError::Aborted(
+            "this export contains no Keycloak realm. In a directory, the name of the realm's file must end with \
+             realm.json; if it has another name, pass the file itself to --export"
+                .to_owned(),
+        )),
         None => Err(CliError::Usage(format!("the export has the realms {names}: choose one with --keycloak-realm"))),
     }
 }
