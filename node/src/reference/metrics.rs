@@ -54,6 +54,7 @@ fn all_families() -> prometheus::Result<BTreeMap<String, MetricDescription>> {
     http.extensions.record_rule_denial("realm");
     http.extensions.record_user_view("realm");
     http.extensions.record_proxy("realm");
+    http.extensions.record_certificate_request("realm");
     families.extend(describe_families(&registry));
     Ok(families)
 }

@@ -76,3 +76,26 @@ async fn password_grant_cannot_skip_the_step() -> Result<()> {
     );
     fixture.base.cluster.finish().await
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn other_hook_is_asked_again_after_it_changes_or_the_step_is_repeated() -> Result<()> {
+    let (fixture, hook) = start().await?;
+    let hr = fixture.start_hook("hr", "--point sign-in", Duration::ZERO).await?;
+    for is_changed in [true, false] {
+        hr.respond_with(200, &json!({ "decision": "allow" }));
+        let (mut browser, mut path) = leave_for_step(&fixture, &hook).await?;
+        if is_changed {
+            fixture.woadctl("hook set main hr --attribute site")?;
+        } else {
+            browser.open("/login/check").await?;
+            path = format!(
+                "/login/check?state={}",
+                last_request(&hook)?["data"]["external_step"]["state"].as_str().context("no state")?
+            );
+        }
+        hr.respond_with(200, &json!({ "decision": "deny", "message": "You have left" }));
+        hook.respond_with(200, &json!({ "decision": "allow" }));
+        expect_page(&browser.open(&path).await?, 403, "You have left")?;
+    }
+    fixture.base.cluster.finish().await
+}

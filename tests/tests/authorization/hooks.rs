@@ -56,6 +56,8 @@ async fn invalid_response_fails_closed_unless_the_hook_only_adds_data() -> Resul
         (302, json!({ "decision": "allow" }), "status 302"),
         (200, json!({}), "missing field `decision`"),
         (200, json!({ "decision": true }), "invalid"),
+        (200, json!({ "decision": { "allow": null } }), "string member decision"),
+        (200, json!(["allow", null, null, null]), "string member decision"),
         (200, json!({ "decision": "allow", "claim": {} }), "unknown field `claim`"),
         (200, json!({ "decision": "allow", "claims": { "sub": "root" } }), "sub"),
         (200, json!({ "decision": "allow", "claims": { "groups": ["admins"] } }), "groups"),
@@ -138,5 +140,34 @@ async fn replaced_key_still_signs_and_files_keep_secrets_out_of_exports() -> Res
     assert_eq!(signatures.iter().map(|header| header.split(' ').count()).collect::<Vec<_>>(), [1, 2]);
     fixture.apply_config("hooks: {}")?;
     fixture.assert_woadctl_fails("hook show main hr", "there is no hook hr")?;
+    fixture.base.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn denied_user_of_a_saml_application_sees_the_message_and_gets_no_assertion() -> Result<()> {
+    let fixture = ExtensionFixture::new().await?;
+    fixture.woadctl("client create main --id crm --name CRM --approved-for-all-users --saml-entity-id urn:crm --saml-acs-url https://crm.example/in")?;
+    let hook = fixture.start_hook("billing", "--point token --client crm", PROMPT).await?;
+    hook.respond_with(200, &json!({ "decision": "deny", "message": "Pay your bill" }));
+    let mut browser = fixture.browser();
+    let page = browser.open("/saml/idp/start/crm").await?;
+    let page = browser.log_in(page, "mira", PASSWORD).await?;
+    expect_page(&page, 403, "Pay your bill")?;
+    ensure!(!page.has_input("SAMLResponse") && last_request(&hook)?["data"]["grant_type"] == "saml");
+    hook.respond_with(200, &json!({ "decision": "allow" }));
+    ensure!(browser.open("/saml/idp/start/crm").await?.has_input("SAMLResponse"));
+    fixture.base.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn token_of_a_decision_service_is_not_sent_to_a_new_endpoint() -> Result<()> {
+    let fixture = ExtensionFixture::new().await?;
+    let secret = fixture.write_file("secret", "s3cret")?;
+    let options = "--point sign-in --disabled --format authzen --token-url https://idp.example/token --client-id gate";
+    fixture.woadctl(&format!(
+        "hook set main gate {options} --endpoint https://pdp.example --secret-file {}",
+        secret.display()
+    ))?;
+    fixture.assert_woadctl_fails("hook set main gate --endpoint https://other.example", "specify it again")?;
     fixture.base.cluster.finish().await
 }

@@ -125,6 +125,11 @@ async fn invalid_and_outdated_lists_are_rejected_and_files_keep_the_order() -> R
         ("client.id == 'wiki'", "deny", 400, "add the rule to a client"),
         ("attributes.status == 'left'", "deny", 400, "is a list"),
         ("'left' != attributes['status']", "deny", 400, "is a list"),
+        ("attributes.status in ['left']", "deny", 400, "is a list"),
+        ("attributes.status is eq('left')", "deny", 400, "is a list"),
+        ("attributes.status == true", "deny", 400, "is a list"),
+        ("user == 'mira'", "deny", 400, "are objects"),
+        ("'storage.modify:/' in scopes", "deny", 400, "requesting another"),
         ("true", "block", 400, "is not allow, deny or require_mfa"),
     ] {
         let body = json!({ "rules": [{ "name": "r", "condition": condition, "action": action }] });
@@ -144,5 +149,49 @@ async fn invalid_and_outdated_lists_are_rejected_and_files_keep_the_order() -> R
     fixture.admin_request("PUT", "/clients/wiki/sign-in-rules", &outdated).await?.expect_status(409)?;
     fixture.apply_config("client_sign_in_rules: {}")?;
     fixture.sign_in().await?;
+    fixture.base.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn user_cannot_avoid_a_rule_by_entering_or_editing_its_attribute() -> Result<()> {
+    let fixture = ExtensionFixture::new().await?;
+    fixture.woadctl("realm update main --editable-fields attribute:status")?;
+    fixture.set_rule("left --client wiki --action deny", "'left' in attributes.status")?;
+    let tokens = fixture.sign_in().await?;
+    let mut browser = fixture.browser();
+    let page = browser.open("/account/profile").await?;
+    let form = browser.log_in(page, "mira", &fixture.mira.password).await?.form("attribute:status")?;
+    browser.submit(&form.clone().with("attribute:status", "left")).await?;
+    ensure!(fixture.woadctl("user show main mira")?.contains("left") && fixture.explain_mira()?["verdict"] == "issued");
+
+    fixture.woadctl("user attribute set main mira status=left")?;
+    browser.submit(&form.clone().with("attribute:status", "active")).await?;
+    fixture.refresh(&tokens).await?.expect_status(400)?;
+    fixture.wait_for_output("user sign-in list main mira", "rule").await?;
+
+    fixture.woadctl("user attribute remove main mira status")?;
+    browser.submit(&form.with("attribute:status", "left")).await?;
+    let hook = fixture.start_hook("hr", "--point sign-in --attribute status", std::time::Duration::ZERO).await?;
+    hook.respond_with(200, &json!({ "decision": "allow", "attributes": { "status": "left" } }));
+    expect_page(&fixture.visit(&fixture.mira).await?.1, 403, "")?;
+    ensure!(fixture.explain_mira()?["verdict"] == "refused");
+    fixture.base.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn documented_test_for_a_path_scope_covers_every_path() -> Result<()> {
+    let fixture = ExtensionFixture::new().await?;
+    fixture
+        .admin_request("PATCH", "/clients/wiki", &json!({ "scope": "openid storage.modify:/" }))
+        .await?
+        .expect_status(200)?;
+    fixture.set_rule(
+        "read-only --client wiki --action deny",
+        "scopes | select('startingwith', 'storage.modify:') | list | length > 0",
+    )?;
+    for (scope, is_denied) in [("openid", false), ("openid storage.modify:/cms", true)] {
+        let result = fixture.wiki.sign_in(&mut fixture.browser(), fixture.endpoint(), &fixture.mira, scope).await;
+        ensure!(result.is_err() == is_denied, "{scope}");
+    }
     fixture.base.cluster.finish().await
 }

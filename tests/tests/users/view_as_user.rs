@@ -65,7 +65,9 @@ async fn view_is_marked_on_every_page_and_changes_and_issues_nothing() -> Result
         let page = browser.open(path).await?;
         ensure!(has_text(&page, BANNER) && has_text(&page, BLOCKED), "{path}: {page:?}");
     }
-    for path in ["/account/profile", "/account/tokens/revoke", "/account/certificates/request", &format!("{user_path}/view")] {
+    for path in
+        ["/account/profile", "/account/tokens/revoke", "/account/certificates/request", &format!("{user_path}/view")]
+    {
         let page = browser.submit(&with_action(&form, path)).await?;
         ensure!(has_text(&page, BLOCKED), "{path}: {page:?}");
     }

@@ -10,7 +10,7 @@ use tempfile::TempDir;
 use tokio::net::TcpStream;
 use woad_tests::{
     Browser, ClientType, Cluster, HttpResponse, NodeSpec, Realm, TestApplication, TestCa, TestUser, TestVo, eventually,
-    free_address,
+    find_program, free_address, tools,
 };
 
 /// Nodes check for new VOs twice a second.
@@ -65,6 +65,11 @@ impl Fixture {
         let path = format!("/v1/realms/{}{path}", self.realm.id);
         let body = if body.is_null() { String::new() } else { body.to_string() };
         self.cluster.nodes[0].admin.send(method, &path, "application/json", body.into()).await
+    }
+
+    pub(crate) fn woadctl(&self, arguments: &str) -> Result<String> {
+        let socket = self.cluster.nodes[0].data_dir().join("woad.sock");
+        tools::run_line(&format!("{} --socket {} {arguments}", find_program("woadctl")?.display(), socket.display()))
     }
 
     pub(crate) async fn update_settings(&self, settings: &Value) -> Result<()> {

@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use http::Method;
 use serde_json::{Value, json};
-use woad_tests::{Browser, BrowserPage, SmtpSink, TestUser, TestVo, eventually, find_program, free_address, tools};
+use woad_tests::{Browser, BrowserPage, SmtpSink, TestUser, TestVo, eventually, free_address};
 
 use crate::fixture::Fixture;
 
@@ -43,11 +43,6 @@ impl RequestFixture {
         grid.update_settings(&json!({ "mail_language": "en" })).await?;
         let token = grid.obtain_token(&grid.register_application("portal", SCOPE).await?, &grid.alice, SCOPE).await?;
         Ok(Self { grid, sink, ada, token })
-    }
-
-    fn woadctl(&self, arguments: &str) -> Result<String> {
-        let socket = self.grid.cluster.nodes[0].data_dir().join("woad.sock");
-        tools::run_line(&format!("{} --socket {} {arguments}", find_program("woadctl")?.display(), socket.display()))
     }
 
     /// Creates a request for [`ROBOT`] as Alice, and returns its ID.
@@ -103,10 +98,18 @@ async fn request_for_a_linked_certificate_is_refused_clearly_and_sends_no_email(
 
     // The emails of an accepted request would follow those of the refused ones.
     let id = fixture.request_robot("CN=First CA").await?;
-    fixture.woadctl(&format!("user certificate-request reject {id} --reason Unknown"))?;
+    fixture.grid.woadctl(&format!("user certificate-request reject {id} --reason Unknown"))?;
     fixture.wait_for_email("alice", "Unknown").await?;
     fixture.wait_for_email("ada", "/requests/certificates").await?;
     ensure!(fixture.count_emails("ada", "certificate") == 1 && fixture.count_emails("alice", "certificate") == 1);
+    let id = fixture.request_robot("CN=First CA").await?;
+    for command in ["suspend", "resume"] {
+        grid.woadctl(&format!("user {command} alice"))?;
+    }
+    ensure!(
+        grid.woadctl(&format!("user certificate-request approve {id}")).is_err(),
+        "a request outlasted a suspension"
+    );
     ensure!(fixture.list_robot_issuers().await?.is_empty());
     fixture.grid.cluster.finish().await
 }
@@ -119,8 +122,8 @@ async fn subject_stays_linked_under_one_issuer_when_the_other_is_unlinked() -> R
     for issuer in ["CN=First CA", "CN=Second CA"] {
         let id = fixture.request_robot(issuer).await?;
         grid.call_api(token, Method::POST, &format!("{PATH}/{id}/approve"), &json!({})).await?.expect_status(403)?;
-        ensure!(fixture.woadctl("user certificate-request list")?.contains(issuer));
-        fixture.woadctl(&format!("user certificate-request approve {id}"))?;
+        ensure!(fixture.grid.woadctl("user certificate-request list")?.contains(issuer));
+        fixture.grid.woadctl(&format!("user certificate-request approve {id}"))?;
     }
     fixture.wait_for_email("alice", "A certificate was linked").await?;
     ensure!(fixture.list_robot_issuers().await? == ["CN=First CA", "CN=Second CA"]);

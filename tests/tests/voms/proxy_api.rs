@@ -10,7 +10,7 @@ use http::Method;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::process::Command;
-use woad_tests::{Client, HttpResponse, TestApplication, TestUser, TestVo, eventually, skip_test};
+use woad_tests::{Client, HtmlForm, HttpResponse, TestApplication, TestUser, TestVo, eventually, skip_test};
 
 use crate::clients::{CA_RELOAD_TIMEOUT, are_clients_installed, combined_output};
 use crate::fixture::Fixture;
@@ -142,6 +142,8 @@ async fn saved_certificate_chain_is_read_by_voms_proxy_info_and_accepted_by_voms
         .await?;
     let output = fixture.run_client("voms-proxy-info2", &["-all"]).await?;
     ensure!(output.contains("attribute : /test.vo/analysis"), "{output}");
+    let with_attributes = fs::read_to_string(fixture.dir.path().join("proxy"))?;
+    expect_error(fixture.store(&fixture.token, &with_attributes).await?, 400, "VOMS attributes")?;
     fixture.grid.cluster.finish().await
 }
 
@@ -204,7 +206,7 @@ async fn only_a_valid_proxy_of_a_linked_certificate_is_stored_and_only_the_token
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn no_proxy_is_issued_once_it_is_turned_off_deleted_unlinked_or_revoked() -> Result<()> {
+async fn no_proxy_is_issued_once_it_is_turned_off_deleted_unlinked_suspended_or_revoked() -> Result<()> {
     if !are_clients_installed() {
         return skip_test("the VOMS clients are not installed");
     }
@@ -226,6 +228,24 @@ async fn no_proxy_is_issued_once_it_is_turned_off_deleted_unlinked_or_revoked() 
     grid.call_admin("POST", &path, &certificate).await?.expect_status(200)?;
     fixture.request(&[]).await?.expect_status(412)?;
 
+    fixture.store(token, &own).await?.expect_status(200)?;
+    for command in ["suspend", "resume"] {
+        grid.woadctl(&format!("user {command} alice"))?;
+    }
+    let token = grid.obtain_token(&fixture.portal, &grid.alice, SCOPE).await?;
+    fixture.request_as(&token, &fixture.portal.client, &[]).await?.expect_status(412)?;
+    let mut browser = grid.browser();
+    let page = browser.open("/account/certificates").await?;
+    ensure!(
+        !browser.log_in(page, "alice", &grid.alice.password).await?.response()?.body.contains("Proxy stored until")
+    );
+    fixture.store(&token, &own).await?.expect_status(200)?;
+    let page = browser.open("/account/certificates").await?;
+    ensure!(page.response()?.body.contains("Proxy stored until"));
+    let form = HtmlForm { action: "/account/certificates/proxies/delete".to_owned(), ..page.form("csrf")? };
+    browser.submit(&form).await?;
+    fixture.request_as(&token, &fixture.portal.client, &[]).await?.expect_status(412)?;
+
     let bob = TestUser::create(&grid.cluster.nodes[0].admin, &grid.realm, "bob").await?;
     let certificate = json!({ "pem": read_pki_file("user2.cert.pem")? });
     grid.call_admin("POST", &format!("/users/{}/certificates", bob.id), &certificate).await?.expect_status(200)?;
@@ -238,5 +258,14 @@ async fn no_proxy_is_issued_once_it_is_turned_off_deleted_unlinked_or_revoked() 
         expect_error(response, 412, "revoked").ok()
     };
     eventually("the CA's revocation takes effect", CA_RELOAD_TIMEOUT, is_revoked).await?;
+
+    // A revoked proxy that lasts longer does not hide a valid one.
+    let (alices, bobs) = (json!({ "pem": read_pki_file("user.cert.pem")? }), format!("/users/{}/certificates", bob.id));
+    grid.call_admin("POST", &format!("{path}/remove"), &alices).await?.expect_status(200)?;
+    grid.call_admin("POST", &bobs, &alices).await?.expect_status(200)?;
+    fixture.store(&token, &fixture.create_proxy("user", &["-valid", "0:20"]).await?).await?.expect_status(200)?;
+    ensure!(
+        fixture.request_as(&token, &fixture.portal.client, &[]).await?.expect_status(200)?.json()?["identity"] == ALICE
+    );
     fixture.grid.cluster.finish().await
 }

@@ -1,7 +1,7 @@
 //! Users request to link a certificate that no browser can present, such as a robot's, and an administrator decides.
 
 use raft_store_core::{AbortError, Read, StoredRecord, Table as _, Tx, TxDecision, View};
-use serde_json::{Value, json};
+use serde_json::json;
 use woad_identity::access::{self, Caller, Permission};
 use woad_identity::lifecycle::certificate_request::{
     CertificateRequest, CertificateRequests, CertificateRequestsOfUser,
@@ -110,6 +110,10 @@ fn resolve(
     read: &impl Read,
     request: StoredRecord<CertificateRequests>,
 ) -> Result<Option<CertificateRequestView>, AbortError> {
+    // A request that was made with a stolen password or token must not outlast the account's recovery.
+    if user::is_revoked_since(read, &(request.key.0.clone(), request.row.user()?), request.revision)? {
+        return Ok(None);
+    }
     let user = unchecked::user::get(read, &request.key.0, request.row.user()?)?;
     Ok(user.map(|user| CertificateRequestView { id: request.key.1, row: request.row, user }))
 }
@@ -225,7 +229,7 @@ pub fn create(
     };
     let CertificateIdentity { subject, issuer, pem } = new.identity.normalised();
     let [subject, issuer] = [subject, issuer].map(|name| name.as_str().to_owned());
-    let pending = tx.all::<CertificateRequestsOfUser>(&user.key)?;
+    let pending = resolve_all(tx, tx.all::<CertificateRequestsOfUser>(&user.key)?)?;
     if pending.iter().any(|other| (&other.row.subject, &other.row.issuer) == (&subject, &issuer)) {
         return fail(CertificateRequestError::AlreadyRequested);
     }
@@ -245,7 +249,13 @@ pub fn create(
     };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<CertificateRequests>((realm.key.clone(), new.id), row.clone())?;
-    unchecked::record_event(tx, &write_access, "certificate_request.create", &id.to_string(), Value::Null)?;
+    unchecked::record_event(
+        tx,
+        &write_access,
+        "certificate_request.create",
+        &id.to_string(),
+        json!({ "request": new.id.to_string() }),
+    )?;
     // Requesting and cancelling in a loop must not flood the administrators' mailboxes.
     if email_rate_limit::try_acquire(tx, &realm.key, &format!("certificate request {id}"), None)? {
         let values = json!({ "link": email::absolute_url(&realm.row, "/requests/certificates") });
@@ -276,7 +286,7 @@ pub fn cancel(
         &write_access,
         "certificate_request.cancel",
         &request.user.key.1.to_string(),
-        Value::Null,
+        json!({ "request": id.to_string() }),
     )?;
     Ok(TxDecision::Commit(Ok(())))
 }
@@ -325,7 +335,7 @@ pub fn decide(
         },
     };
     tx.delete::<CertificateRequests>(&(realm.key.clone(), id))?;
-    unchecked::record_event(tx, &write_access, event, &user.key.1.to_string(), Value::Null)?;
+    unchecked::record_event(tx, &write_access, event, &user.key.1.to_string(), json!({ "request": id.to_string() }))?;
     let values = json!({ "label": row.label, "reason": reason });
     notify(
         tx,

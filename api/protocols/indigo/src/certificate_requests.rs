@@ -163,7 +163,9 @@ async fn handle_create(call: IamCall<LinkCertificateRequest>) -> Result<Json<Cer
         let realm = call.load_realm(tx)?;
         Ok(certificate_request::create(tx, &realm, user, new, random, &call.caller)?.into_inner().map_err(to_error)?)
     });
-    Ok(Json(created.await?.value.into()))
+    let request = created.await?.value;
+    call.services.metrics.extensions.record_certificate_request(call.realm_id().as_str());
+    Ok(Json(request.into()))
 }
 
 async fn handle_delete(call: IamCall<(), IdPath>) -> Result<EmptyResponse<204>, IamError> {

@@ -4,14 +4,14 @@ use std::time::Duration;
 
 use axum::Json;
 use http::StatusCode;
-use raft_store_core::Freshness;
+use raft_store_core::{AbortError, Freshness, Read};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use woad_http::{IamError, ProxyError};
+use woad_http::{IamError, IssuedProxy, ProxyError};
 use woad_identity::access::Permission;
-use woad_identity::clients::client::{self, AuthMethod, ClientProof, PresentedCredentials};
+use woad_identity::clients::client::{self, AuthMethod, AuthenticatedClient, ClientProof, PresentedCredentials};
 use woad_identity::users::user::DistinguishedName;
-use woad_identity::users::user::stored_proxy::{self, MAX_PROXY_BYTES, StoredProxyError};
+use woad_identity::users::user::stored_proxy::{self, MAX_PROXY_BYTES, StoredProxyError, UnsealedProxy};
 use zeroize::Zeroizing;
 
 use crate::operation::{AuthenticatedCall, EmptyResponse, IamCall, Operation, OperationTable};
@@ -103,6 +103,36 @@ async fn handle_delete(call: IamCall) -> Result<EmptyResponse<204>, IamError> {
         .map(|_| EmptyResponse)
 }
 
+fn authenticate_client(
+    read: &impl Read,
+    call: &AuthenticatedCall,
+    presented: &PresentedCredentials<'_>,
+) -> Result<Result<AuthenticatedClient, IamError>, AbortError> {
+    Ok(client::authenticate(read, call.realm_id(), presented)?.map_err(|_| IamError::Unauthorized("Bad credentials")))
+}
+
+/// Signs a new proxy with the first stored one whose chain is still valid.
+async fn issue_from_first_valid(
+    call: &AuthenticatedCall,
+    candidates: Vec<UnsealedProxy>,
+    lifetime: Duration,
+) -> Result<(UnsealedProxy, IssuedProxy), IamError> {
+    let mut last_error = map_stored_error(StoredProxyError::NotFound);
+    for stored in candidates {
+        match call.services.issue_proxy(&stored.pem, lifetime).await {
+            Ok(proxy) => return Ok((stored, proxy)),
+            Err(error) => {
+                last_error =
+                    map_proxy_error(&error, StatusCode::PRECONDITION_FAILED, "The stored proxy is no longer valid");
+                if matches!(error, ProxyError::Unavailable) {
+                    break;
+                }
+            }
+        }
+    }
+    Err(last_error)
+}
+
 async fn handle_generate(call: IamCall) -> Result<Json<GenerateProxyResponse>, IamError> {
     let (Some(client_id), Some(secret)) = (call.param("client_id"), call.param("client_secret")) else {
         return Err(IamError::Unauthorized("No client credentials found in request"));
@@ -118,21 +148,22 @@ async fn handle_generate(call: IamCall) -> Result<Json<GenerateProxyResponse>, I
         .transpose()
         .map_err(|_| IamError::bad_request("issuer is not a distinguished name"))?;
     let lifetime = requested.map_or(u64::MAX, i64::unsigned_abs).min(load_max_lifetime(&call).await?.into());
-    let unsealed = call.transact(|tx| {
-        let realm = call.load_realm(tx)?;
-        let presented =
-            PresentedCredentials { client_id, proof: ClientProof::Secret(secret, AuthMethod::ClientSecretPost) };
-        let client =
-            client::authenticate(tx, &realm.key, &presented)?.map_err(|_| IamError::Unauthorized("Bad credentials"))?;
-        Ok(stored_proxy::unseal_for_client(tx, &realm, &client, issuer.as_ref(), &call.caller)?
+    let presented =
+        PresentedCredentials { client_id, proof: ClientProof::Secret(secret, AuthMethod::ClientSecretPost) };
+    let candidates = call.read(|view| {
+        let client = authenticate_client(view, &call, &presented)??;
+        Ok(stored_proxy::unseal_for_client(view, call.realm_id(), &client, issuer.as_ref(), &call.caller)?)
+    });
+    let (stored, proxy) = issue_from_first_valid(&call, candidates.await?, Duration::from_secs(lifetime)).await?;
+    // A proxy's subject starts with its serial number.
+    let serial = proxy.names.subject.as_str().split(',').next().unwrap_or_default().trim_start_matches("CN=");
+    let recorded = call.transact(|tx| {
+        let (realm, client) = (call.load_realm(tx)?, authenticate_client(tx, &call, &presented)??);
+        Ok(stored_proxy::record_issue(tx, &realm, &client, (&stored, serial), &call.caller)?
             .into_inner()
             .map_err(map_stored_error)?)
     });
-    let stored = unsealed.await?.value;
-    let proxy = call.services.issue_proxy(&stored.pem, Duration::from_secs(lifetime)).await;
-    let proxy = proxy.map_err(|error| {
-        map_proxy_error(&error, StatusCode::PRECONDITION_FAILED, "The stored proxy is no longer valid")
-    })?;
+    recorded.await?;
     call.services.metrics.extensions.record_proxy(call.realm_id().as_str());
     Ok(Json(GenerateProxyResponse {
         subject: proxy.names.subject.as_str().to_owned(),

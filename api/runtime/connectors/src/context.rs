@@ -25,10 +25,15 @@ pub(crate) enum WriteMode {
     DryRun,
 }
 
+/// The attributes that hooks have returned.
+pub(crate) type HookAttributes = std::collections::BTreeMap<String, Option<String>>;
+
 /// The action to take for a user who has no account yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum IfNoAccount {
+pub(crate) enum IfNoAccount<'a> {
     Create,
+    /// Create the account together with these attributes.
+    CreateWith(&'a HookAttributes),
     Skip,
 }
 

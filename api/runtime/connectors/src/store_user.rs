@@ -2,15 +2,16 @@
 
 use std::sync::Arc;
 
-use raft_store_core::{StoreError, StoredRecord, Tx};
+use raft_store_core::{AbortError, PermissionDenial, StoreError, StoredRecord, Tx};
 use woad_identity::UserId;
+use woad_identity::authentication::hook;
 use woad_identity::realms::realm::Realms;
 use woad_identity::users::user::LinkedIdentity;
 use woad_identity_sources::groups::{GroupPath, GroupResolution};
 use woad_identity_sources::{MappedUser, SourceConfig, UpsertOutcome, UpsertRequest, resolve_group_path, upsert_user};
 
 use crate::connector::SourceConnector;
-use crate::context::{IfNoAccount, SourceRequestContext, WriteMode};
+use crate::context::{HookAttributes, IfNoAccount, SourceRequestContext, WriteMode};
 use crate::error::ConnectorError;
 use crate::ldap;
 
@@ -77,7 +78,7 @@ impl SourceRequestContext<'_> {
         connector: &Arc<SourceConnector>,
         user: &MappedUser,
         account: Option<&LinkedIdentity>,
-        if_no_account: IfNoAccount,
+        if_no_account: IfNoAccount<'_>,
         read_ms: u64,
     ) -> Result<UpsertOutcome, ConnectorError> {
         let source = connector.source();
@@ -88,7 +89,7 @@ impl SourceRequestContext<'_> {
             resolved.extend(resolution.groups);
             notes.extend(resolution.notes);
         }
-        let fresh_id = (if_no_account == IfNoAccount::Create).then_some(UserId::from_random(self.services.random()?));
+        let fresh_id = (if_no_account != IfNoAccount::Skip).then_some(UserId::from_random(self.services.random()?));
         let update = UpsertRequest {
             user,
             groups: paths.map(|_| resolved.as_slice()),
@@ -97,7 +98,8 @@ impl SourceRequestContext<'_> {
             fetched_at_ms: read_ms,
             allow_suspend: true,
         };
-        let upserted = self.upsert_until_complete(source, &update).await?;
+        let attributes = if let IfNoAccount::CreateWith(attributes) = if_no_account { Some(attributes) } else { None };
+        let upserted = self.upsert_until_complete(source, &update, attributes).await?;
         notes.extend(upserted.notes.iter().cloned());
         if !notes.is_empty() {
             let realm = &source.realm;
@@ -113,9 +115,19 @@ impl SourceRequestContext<'_> {
         &self,
         source: &SourceConfig,
         update: &UpsertRequest<'_>,
+        attributes: Option<&HookAttributes>,
     ) -> Result<UpsertOutcome, ConnectorError> {
         let run_upsert = || {
-            self.transact(source, WriteMode::Commit, |tx, realm| upsert_user(tx, realm, source, update, &self.caller))
+            self.transact(source, WriteMode::Commit, |tx, realm| {
+                let outcome = upsert_user(tx, realm, source, update, &self.caller)?;
+                // The attributes may restrict the user, so the account must never exist without them.
+                if let (Some(id), Some(attributes)) = (outcome.user, attributes)
+                    && hook::store_attributes(tx, realm, id, attributes)?.into_inner().is_err()
+                {
+                    return Err(AbortError::denied(PermissionDenial::MissingPermission("storing a hook's attributes")));
+                }
+                Ok(outcome)
+            })
         };
         let first = run_upsert().await?;
         let mut has_more = first.has_more;

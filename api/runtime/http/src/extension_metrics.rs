@@ -1,4 +1,4 @@
-//! Metrics for sign-in rules, hooks, views as a user and proxy certificates.
+//! Metrics for sign-in rules, hooks, views as a user proxy certificates and link requests.
 
 use std::time::Duration;
 
@@ -15,6 +15,7 @@ pub struct ExtensionMetrics {
     rule_denials: IntCounterVec,
     user_views: IntCounterVec,
     proxies_issued: IntCounterVec,
+    certificate_requests: IntCounterVec,
 }
 
 impl ExtensionMetrics {
@@ -33,9 +34,12 @@ impl ExtensionMetrics {
         let user_views = IntCounterVec::new(Opts::new("woad_user_views_total", help), &["realm"])?;
         let help = "Proxy certificates that /iam/proxycert issued";
         let proxies_issued = IntCounterVec::new(Opts::new("woad_proxy_certificates_issued_total", help), &["realm"])?;
+        let help = "Requests to link a certificate that users created";
+        let certificate_requests = IntCounterVec::new(Opts::new("woad_certificate_requests_total", help), &["realm"])?;
+        registry.register(Box::new(certificate_requests.clone()))?;
         registry.register(Box::new(user_views.clone()))?;
         registry.register(Box::new(proxies_issued.clone()))?;
-        Ok(Self { hook_requests, hook_seconds, rule_denials, user_views, proxies_issued })
+        Ok(Self { hook_requests, hook_seconds, rule_denials, user_views, proxies_issued, certificate_requests })
     }
 
     /// Counts a request to a hook, which must exist.
@@ -47,6 +51,11 @@ impl ExtensionMetrics {
     /// Counts the start of a view as a user.
     pub fn record_user_view(&self, realm: &str) {
         self.user_views.with_label_values(&[realm]).inc();
+    }
+
+    /// Counts a new request to link a certificate.
+    pub fn record_certificate_request(&self, realm: &str) {
+        self.certificate_requests.with_label_values(&[realm]).inc();
     }
 
     /// Counts a proxy certificate that was issued.

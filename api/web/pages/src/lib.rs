@@ -162,6 +162,7 @@ pub fn routes() -> Routes<Services> {
         .with(Route::get("/account/data", account::download_data))
         .with(Route::get("/account/security", account::show_security))
         .with(Route::get("/account/certificates", account::show_certificates))
+        .with(Route::post("/account/certificates/proxies/delete", account::delete_proxies))
         .with(Route::get("/account/certificates/request", account::certificate_request::show))
         .with(Route::post("/account/certificates/request", account::certificate_request::submit))
         .with(Route::get("/rcauth/getcert", account::online_ca::start))

@@ -188,6 +188,8 @@ pub struct Menu {
     pub can_search: bool,
     /// The end of the view, if an administrator is viewing the pages of this user.
     pub user_view_end: Option<String>,
+    /// The user name, which identifies a viewed user better than their display name.
+    pub user_name: String,
 }
 
 impl Menu {
@@ -244,6 +246,7 @@ impl Menu {
         Ok(Self {
             title: lang.text(title),
             display_name: display_name(&session.user().row),
+            user_name: session.user().row.user_name.clone(),
             csrf: csrf::issue_token(read, realm, session.hash())?,
             groups,
             can_search: [MenuSection::Users, MenuSection::Applications].iter().any(is_visible),

@@ -33,6 +33,9 @@ pub(super) struct UserFieldArgs {
     /// The user's home institution.
     #[arg(long, value_name = "TEXT")]
     affiliation: Option<String>,
+    /// Domain name of the user's home organisation.
+    #[arg(long, value_name = "DOMAIN")]
+    home_organization: Option<String>,
     /// Attribute; can be repeated.
     #[arg(long = "attribute", value_name = "NAME=VALUE", value_parser = parse_attribute)]
     #[serde(serialize_with = "serialize_non_empty")]

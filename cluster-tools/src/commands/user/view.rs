@@ -7,7 +7,7 @@ use crate::commands::cluster::doctor::wall_clock_ms;
 use crate::commands::labels::format_labels;
 use crate::table::{self, array_field, format_cell, is_true};
 
-const USER_FIELDS: [(&str, &str); 23] = [
+const USER_FIELDS: [(&str, &str); 24] = [
     ("id", "id"),
     ("user name", "user_name"),
     ("name", "name"),
@@ -20,6 +20,7 @@ const USER_FIELDS: [(&str, &str); 23] = [
     ("fields from source", "managed_fields"),
     ("external ID", "external_id"),
     ("affiliation", "affiliation"),
+    ("home organisation", "home_organization"),
     ("employment", "enterprise"),
     ("roles", "roles"),
     ("entitlements", "entitlements"),

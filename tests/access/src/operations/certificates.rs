@@ -8,7 +8,7 @@ use woad_identity::users::user::{CertificateIdentity, stored_proxy};
 
 use super::Performer::{Browser, Member, Operator, UserAdministrator};
 use super::{Call, Operation, settings};
-use crate::outcome::{StepResult, Violation};
+use crate::outcome::{StepResult, Violation, require};
 use crate::script::Actor;
 use crate::world::{CA_NAMES, DAY_MS, World};
 
@@ -55,8 +55,10 @@ fn obtain_proxy(world: &mut World, call: &Call<'_>) -> StepResult {
     let (id, client) = (call.actor()?, world.authenticate_client(call.word(0))?);
     let caller = world.authenticate(call.facts, &Actor::UserToken(call.facts.user_names[&id].clone()), true)?;
     let is_own_token = caller.secret.is_some_and(|token| token.client == call.word(0));
-    let proxy =
-        world.transact(|tx, realm| stored_proxy::unseal_for_client(tx, realm, &client, None, &caller.caller))?;
+    let proxies =
+        world.query(|view, realm| stored_proxy::unseal_for_client(view, &realm.key, &client, None, &caller.caller))?;
+    let proxy = require(proxies.first(), "stored proxy")?;
+    world.change(|tx, realm| stored_proxy::record_issue(tx, realm, &client, (proxy, "1"), &caller.caller))?;
     if !is_own_token || *proxy.pem != id.to_string() {
         return Err(Violation::new(
             "escalation",

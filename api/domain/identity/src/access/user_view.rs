@@ -8,7 +8,7 @@ use crate::ids::{RealmId, UserId};
 use crate::realms::realm;
 
 /// Checks that the caller has a browser session, and could change the other user's account. That requires all of the
-/// user's privileges.
+/// user's privileges. The pages show sessions and tokens, so the caller must also be able to read those.
 pub(crate) fn authorize_user_view<'a>(
     read: &impl Read,
     realm: &'a RealmId,
@@ -18,6 +18,7 @@ pub(crate) fn authorize_user_view<'a>(
     if caller.session_hash().is_none() || caller.user_id() == Some(user) {
         return Err(AbortError::denied(PermissionDenial::MissingPermission("another user's session")));
     }
+    authorize(read, realm, caller, Permission::ReadOwned(user))?;
     authorize(read, realm, caller, Permission::UpdateUser(user))
 }
 

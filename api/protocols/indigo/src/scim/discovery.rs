@@ -14,7 +14,11 @@ use crate::path::IdPath;
 const CORE: &str = "urn:ietf:params:scim:schemas:core:2.0";
 const RESOURCES: [&str; 2] = ["User", "Group"];
 /// The attributes that no request can set.
-const READ_ONLY: [&str; 11] = [
+const READ_ONLY: [&str; 15] = [
+    "nickName",
+    "profileUrl",
+    "locale",
+    "timezone",
     "groups",
     "managedGroups",
     "authorities",

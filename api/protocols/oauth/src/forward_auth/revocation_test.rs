@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use serde_json::json;
+use woad_identity::authentication::hook;
 use woad_identity::authentication::session::{self, Amr, SessionParams};
 use woad_identity::authentication::signin::{self, NewSession, PasswordProof};
 use woad_identity::clients::client;
@@ -159,4 +160,28 @@ async fn use_keeps_the_session_alive() {
         assert_eq!(fixture.check_wiki(&active).await.status, 200);
     }
     assert_eq!(fixture.check_wiki(&idle).await.status, 401);
+}
+
+#[tokio::test]
+async fn cookie_stops_working_when_its_client_gets_a_hook() {
+    let fixture = Fixture::with_proxy();
+    let cookie = fixture.enter_wiki(&fixture.sign_in()).await;
+    let settings = hook::HookSettings {
+        point: "token".into(),
+        url: "https://hook.example".into(),
+        clients: vec!["wiki".into()],
+        ..Default::default()
+    };
+    fixture.run_operation(|tx| {
+        hook::set(tx, &vo(), "billing", &settings, hook::HookSecret::Generate(&[7; 32]), &Caller::system())
+    });
+    assert_eq!(fixture.check_wiki(&cookie).await.status, 401);
+
+    // While the hook is disabled, a sign-in passes without an answer.
+    fixture.run_operation(|tx| hook::set_disabled(tx, &vo(), "billing", true, &Caller::system()));
+    let cookie = fixture.enter_wiki(&fixture.sign_in()).await;
+    fixture.advance_time(Duration::from_secs(3_599));
+    assert_eq!(fixture.check_wiki(&cookie).await.status, 200);
+    fixture.advance_time(Duration::from_secs(1));
+    assert_eq!(fixture.check_wiki(&cookie).await.status, 401);
 }

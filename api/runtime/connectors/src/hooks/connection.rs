@@ -57,8 +57,9 @@ struct HookConnections(Mutex<BTreeMap<(RealmId, String), Arc<HookConnection>>>);
 #[derive(Deserialize)]
 struct TokenResponse {
     access_token: String,
+    /// A number, which some servers send as a string.
     #[serde(default)]
-    expires_in: u64,
+    expires_in: serde_json::Value,
 }
 
 fn to_headers<const N: usize>(pairs: [(HeaderName, &str); N]) -> Result<HeaderMap, HookCallError> {
@@ -129,8 +130,10 @@ impl HookConnection {
         let issued =
             serde_json::from_slice::<TokenResponse>(&response.body).ok().filter(|_| response.status == StatusCode::OK);
         let issued = issued.ok_or(HookCallError::NoToken(response.status.as_u16()))?;
+        let seconds =
+            issued.expires_in.as_u64().or_else(|| issued.expires_in.as_str()?.parse().ok()).unwrap_or_default();
         let token = Zeroizing::new(issued.access_token);
-        *self.token.lock() = Some((token.clone(), now.plus_ms(issued.expires_in.clamp(10, 3600) * 500)));
+        *self.token.lock() = Some((token.clone(), now.plus_ms(seconds.clamp(10, 3600) * 500)));
         Ok(token)
     }
 }

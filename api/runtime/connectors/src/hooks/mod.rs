@@ -159,7 +159,7 @@ impl HookClient {
     }
 
     /// Stores the attributes that the hooks have returned for a user.
-    pub(crate) async fn store_attributes(&self, query: &HookQuery, user: UserId) -> Result<(), HookRejection> {
+    async fn store_attributes(&self, query: &HookQuery, user: UserId) -> Result<(), HookRejection> {
         let attributes = self.answers.to_attributes();
         if attributes.is_empty() {
             return Ok(());

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use raft_store_core::Timestamp;
 use woad_http::Services;
-use woad_identity::authentication::hook::{HookEndpoint, HookQuery, HookVerdict};
+use woad_identity::authentication::hook::{ExternalStep, HookEndpoint, HookQuery, HookVerdict};
 
 use super::connection::{HookCallError, call_hook};
 
@@ -25,7 +25,8 @@ pub async fn test_hook(
     shows_network_errors: bool,
 ) -> HookTestResult {
     let started = Instant::now();
-    let verdict = call_hook(services, endpoint, query, None, now).await.map_err(|error| match error {
+    let step = ExternalStep { state: "test", return_url: "https://test.invalid/", has_returned: false };
+    let verdict = call_hook(services, endpoint, query, Some(step), now).await.map_err(|error| match error {
         HookCallError::Fetch(error) if !shows_network_errors => {
             tracing::warn!(realm = %query.realm, hook = endpoint.name, reason = %error, "a hook failed");
             "no response arrived; an operator sees the reason with `woadctl hook test`".to_owned()

@@ -179,7 +179,7 @@ impl<'a> SyncWriter<'a> {
         let upserted = context.transact(source, self.mode(), upsert_all).await?;
         for (prepared, upserted) in batch.iter().zip(&upserted) {
             if upserted.has_more && self.mode() == WriteMode::Commit {
-                context.upsert_until_complete(source, &prepared.to_upsert(read_ms)).await?;
+                context.upsert_until_complete(source, &prepared.to_upsert(read_ms), None).await?;
             }
         }
         Ok(upserted)

@@ -71,11 +71,9 @@ async fn upsert_after_hooks(
     if let Some(query) = &query {
         hooks.ask(query).await?;
     }
-    let upserted = source_context.upsert_user(connector, user, Some(account), IfNoAccount::Create, read_ms).await?;
-    if let (Some(query), Some(id)) = (&query, upserted.user) {
-        hooks.store_attributes(query, id).await?;
-    }
-    Ok(upserted.change)
+    let attributes = hooks.answers().to_attributes();
+    let if_no_account = if attributes.is_empty() { IfNoAccount::Create } else { IfNoAccount::CreateWith(&attributes) };
+    Ok(source_context.upsert_user(connector, user, Some(account), if_no_account, read_ms).await?.change)
 }
 
 /// Stores the attributes that a provider returned for a user, unless the user only wants to link the upstream identity.

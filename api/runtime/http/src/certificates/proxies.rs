@@ -29,6 +29,9 @@ pub enum ProxyError {
     /// The upload has the key of a long-lived certificate.
     #[error("this is a certificate with its own key, not a proxy")]
     NotProxy,
+    /// The attributes would be valid in every proxy that is issued, even after the user has left their groups.
+    #[error("the proxy has VOMS attributes: create it without -voms")]
+    HasAttributes,
     /// The credential cannot sign a valid proxy.
     #[error("the key does not belong to the first certificate, or the proxy is limited or may not be delegated")]
     NotDelegable,
@@ -118,10 +121,17 @@ impl Services {
         needs_proxy: bool,
     ) -> Result<VerifiedProxy, ProxyError> {
         let validated = self.validate_chain(&credential.chain)?;
-        if needs_proxy && validated.proxy_count == 0 {
+        if !validated.attribute_certificates.iter().all(Vec::is_empty) {
+            return Err(ProxyError::HasAttributes);
+        }
+        let mut chain = std::mem::take(&mut credential.chain);
+        chain.truncate(validated.proxy_count + 1);
+        // The key must not also belong to the user's long-lived certificate.
+        credential.chain = vec![validated.certificate.clone()];
+        if needs_proxy && self.delegate(&credential, &credential.key, Duration::from_secs(60)).is_ok() {
             return Err(ProxyError::NotProxy);
         }
-        credential.chain.truncate(validated.proxy_count + 1);
+        credential.chain = chain;
         self.delegate(&credential, &credential.key, Duration::from_secs(60))?;
         Ok(VerifiedProxy {
             identity: CertificateIdentity::from_presented(&validated.certificate)
@@ -165,7 +175,9 @@ impl Services {
     /// # Errors
     /// See [`ProxyError`].
     pub async fn issue_proxy(&self, stored_pem: &str, lifetime: Duration) -> Result<IssuedProxy, ProxyError> {
-        let (stored, key) = (ProxyCredential::from_pem(stored_pem)?, generate_key().await?);
+        let stored = ProxyCredential::from_pem(stored_pem)?;
+        self.validate_chain(&stored.chain)?;
+        let key = generate_key().await?;
         let (chain, validated) = self.delegate(&stored, &key, lifetime)?;
         let names =
             chain.first().and_then(|der| CertificateIdentity::from_der(der).ok()).ok_or(ProxyError::NotDelegable)?;

@@ -3,6 +3,7 @@
 use axum::response::{IntoResponse as _, Redirect};
 use http::Method;
 use raft_store_core::{Freshness, StoreError, View};
+use woad_identity::Caller;
 use woad_identity::authentication::session::{self, user_view};
 
 use super::PageCall;
@@ -30,13 +31,23 @@ pub(super) async fn confine(services: &Services, call: &PageCall) -> Result<Resu
     let Some(hash) = call.session.filter(|_| call.realm.row.view_as_user_minutes != 0 && !is_exempt) else {
         return Ok(Ok(false));
     };
-    let find_view = |view: &View<'_>| match session::validate(view, &call.realm.key, &hash)? {
-        Ok(session) => Ok(user_view::resolve(view, &session)?.is_some()),
-        Err(_) => Ok(false),
+    let (realm, request) = (&call.realm.key, call.context.store_request());
+    let find_view = |view: &View<'_>| match session::validate(view, realm, &hash)? {
+        Ok(session) if session.record().user_view.is_some() => {
+            Ok(Some((user_view::resolve(view, &session)?.is_some(), session)))
+        }
+        _ => Ok(None),
     };
+    let Some((is_viewing, session)) = services.store.view(&request, Freshness::Linearizable, find_view).await?.value
+    else {
+        return Ok(Ok(false));
+    };
+    if !is_viewing {
+        // The view is removed, so that it cannot resume when it is permitted again.
+        let caller = Caller::session(&session, call.context.client_ip(), call.context.id.as_ref());
+        services.store.transact(&request, |tx| Ok(user_view::stop(tx, realm, &caller)?.map(drop))).await?;
+    }
     let is_viewable = call.parts.method != Method::POST && VIEWABLE_PAGES.contains(&path);
-    let is_viewing =
-        services.store.view(&call.context.store_request(), Freshness::Linearizable, find_view).await?.value;
     Ok(if is_viewing && !is_viewable {
         Err(Redirect::to("/account?done=read-only").into_response().into())
     } else {

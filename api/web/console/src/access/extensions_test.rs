@@ -2,8 +2,9 @@
 
 use woad_identity::Caller;
 use woad_identity::authentication::{hook, sign_in_rule};
+use woad_identity::users::user::{self, Authority};
 
-use crate::testing::{Browser, ConsoleFixture, PageExt as _, TestResponse, vo};
+use crate::testing::{BEN, Browser, ConsoleFixture, PageExt as _, TestResponse, vo};
 
 const RULES: &str = "/access/sign-in-rules";
 
@@ -36,6 +37,13 @@ async fn rule_is_tried_before_it_is_saved_moved_and_deleted() {
     assert!(trial.text.contains("The sign-in rule no-ben denies access."), "{}", trial.text);
     assert!(list_rule_names(&fixture).is_empty());
 
+    let lock_out = submit(&browser, RULES, &rule_form("all", "true", "1")).await;
+    assert!(lock_out.text.contains("you could not sign in again") && list_rule_names(&fixture).is_empty());
+    let first_submit = trial
+        .text
+        .split("type=\"submit\"")
+        .find(|rest| rest.split('>').next().is_some_and(|tag| tag.ends_with(" hidden")));
+    assert!(first_submit.unwrap().starts_with(" name=\"trial\""), "Enter must run the trial");
     assert_eq!(submit(&browser, RULES, &form).await.status, 303);
     assert_eq!(submit(&browser, RULES, &form).await.status, 400, "a second rule has the same name");
     assert_eq!(submit(&browser, RULES, &rule_form("other", "'none' in groups", "1")).await.status, 400);
@@ -67,4 +75,12 @@ async fn signing_key_is_shown_once_and_only_administrators_edit() {
     for path in [RULES, "/access/hooks", "/access/hook?name=hr"] {
         assert_eq!(fixture.browser("ben").get(path).await.status, 403, "{path}");
     }
+
+    let settings = hook::HookSettings { url: "https://hr.example/?key=s3cret".into(), ..hooks["hr"].clone() };
+    fixture.run_operation(|tx| {
+        hook::set(tx, &vo(), "hr", &settings, hook::HookSecret::KeepOrGenerate(&[7; 32]), &Caller::system())
+    });
+    fixture.run_operation(|tx| user::grant_authority(tx, &vo(), BEN, Authority::Reader, &Caller::system()));
+    let page = fixture.browser("ben").get("/access/hooks").await;
+    assert!(page.text.contains("https://hr.example") && !page.text.contains("s3cret"));
 }

@@ -51,6 +51,8 @@ async fn user_with_more_permissions_cannot_be_viewed() {
     let ben = fixture.browser("ben");
     assert_eq!(start_view(&ben, MIRA).await, 403);
     grant(&fixture, BEN, Role::UserAdministrator);
+    assert_eq!(start_view(&ben, MIRA).await, 403, "this role cannot read sessions and tokens");
+    grant(&fixture, BEN, Role::Reader);
     assert_eq!(start_view(&ben, ADA).await, 403);
     assert!(!ben.get(&user_url(ADA)).await.text.contains("View as this user"));
 
@@ -58,4 +60,6 @@ async fn user_with_more_permissions_cannot_be_viewed() {
     assert!(is_viewing(&ben).await);
     grant(&fixture, MIRA, Role::ClientAdministrator);
     assert!(!is_viewing(&ben).await, "a view ends when its user gains a permission that the viewer lacks");
+    grant(&fixture, BEN, Role::ClientAdministrator);
+    assert!(!is_viewing(&ben).await, "a view that has ended does not resume");
 }

@@ -92,6 +92,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         .await?
     {
         Ok(_) => {
+            request.page.services.metrics.extensions.record_certificate_request(realm.key.as_str());
             return request
                 .redirect_with_outcome(BACK_PATH, FlashMessage::success(lang.text("certificate-request-sent")))
                 .await;

@@ -1,8 +1,8 @@
 //! A user's additional identities: linked accounts at other providers, certificates and SSH keys.
 
-use raft_store_core::{DAY_SECS, Timestamp};
+use raft_store_core::{AbortError, DAY_SECS, Read, StoredRecord, Timestamp};
 use woad_identity::text::to_single_line;
-use woad_identity::users::user::{Certificate, DistinguishedName, LinkedIdentity, SshKey, User};
+use woad_identity::users::user::{Certificate, DistinguishedName, LinkedIdentity, SshKey, User, Users, stored_proxy};
 
 use crate::i18n::Lang;
 use crate::time_format::{self, FormattedTime};
@@ -36,16 +36,25 @@ pub(super) fn list_linked_accounts(lang: Lang, user: &User) -> Vec<IdentityRow> 
     user.linked.iter().map(|identity| linked_identity_row(lang, identity)).collect()
 }
 
-pub(super) fn list_certificates(lang: Lang, user: &User, now: Timestamp) -> Vec<IdentityRow> {
-    let has_several = user.certificates.len() > 1;
+pub(super) fn list_certificates(
+    lang: Lang,
+    read: &impl Read,
+    user: &StoredRecord<Users>,
+) -> Result<Vec<IdentityRow>, AbortError> {
+    let has_several = user.row.certificates.len() > 1;
     let to_row = |identity: &Certificate| {
-        let mut row = certificate_row(lang, identity, has_several, now);
-        let proxy_end = (now.0 < identity.proxy_expires_ms)
-            .then(|| woad_ui::time_format::format_date_time(lang, identity.proxy_expires_ms).text);
-        row.details.extend(proxy_end.map(|end| (lang.text("proxy-stored-until"), end)));
-        row
+        let mut row = certificate_row(lang, identity, has_several, read.now());
+        if stored_proxy::is_usable(read, user, identity)? {
+            row.details.push((
+                lang.text("proxy-stored-until"),
+                time_format::format_date_time(lang, identity.proxy_expires_ms).text,
+            ));
+            // A certificate from an online CA is stored itself. It is short-lived, and the user cannot renew it elsewhere.
+            row.warning.take_if(|_| identity.not_after() == Some(identity.proxy_expires_ms / 1000));
+        }
+        Ok(row)
     };
-    user.certificates.iter().map(to_row).collect()
+    user.row.certificates.iter().map(to_row).collect()
 }
 
 pub(super) fn list_ssh_keys(lang: Lang, user: &User) -> Vec<IdentityRow> {

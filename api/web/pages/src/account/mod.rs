@@ -29,7 +29,7 @@ mod deletion_test;
 #[cfg(test)]
 mod tokens_test;
 
-pub(crate) use certificates::{render as render_certificates, show as show_certificates};
+pub(crate) use certificates::{delete_proxies, render as render_certificates, show as show_certificates};
 pub(crate) use deletion::{cancel as cancel_deletion, show as show_deletion, submit as request_deletion};
 pub(crate) use email::{
     confirm as confirm_email_change, request_change as request_email_change, show as show_email_change,

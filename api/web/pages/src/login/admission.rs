@@ -81,7 +81,7 @@ async fn leave_for_step(page_request: &PageRequest, url: String, pending: &Opaqu
     let message = PageMessage {
         title: lang.text("admission-step-title"),
         text: vec![plain(&lang.text("admission-step"))],
-        next: Some((url, lang.text("saml-leaving-onwards"))),
+        next: Some((url, lang.text("common-return"))),
     };
     let mut response = message::render(page_request, StatusCode::OK, message).await?;
     response.headers_mut().extend(refresh.map(|refresh| (REFRESH, refresh)));

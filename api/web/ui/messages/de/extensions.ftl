@@ -103,3 +103,6 @@ certificate-requests-count =
         [one] 1 Antrag auf Zertifikatsverknüpfung
        *[other] { $count } Anträge auf Zertifikatsverknüpfung
     }
+sign-in-rules-lock-out = Mit dieser Regel könnten Sie sich nicht mehr anmelden. Ändern Sie sie, oder stellen Sie eine Regel davor, die Sie zulässt.
+proxy-delete = Gespeicherte Proxys löschen
+proxy-deleted = Die gespeicherten Proxys wurden gelöscht.

@@ -103,3 +103,6 @@ certificate-requests-count =
         [one] 1 certificate link request
        *[other] { $count } certificate link requests
     }
+sign-in-rules-lock-out = With this rule, you could not sign in again. Change it, or add an earlier rule that allows you.
+proxy-delete = Delete the stored proxies
+proxy-deleted = The stored proxies were deleted.

@@ -103,3 +103,6 @@ certificate-requests-count =
         [one] 1 demande d’association de certificat
        *[other] { $count } demandes d’association de certificat
     }
+sign-in-rules-lock-out = Avec cette règle, vous ne pourriez plus vous connecter. Modifiez-la, ou placez avant elle une règle qui vous autorise.
+proxy-delete = Supprimer les proxys enregistrés
+proxy-deleted = Les proxys enregistrés ont été supprimés.

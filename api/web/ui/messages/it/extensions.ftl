@@ -103,3 +103,6 @@ certificate-requests-count =
         [one] 1 richiesta di collegamento di certificato
        *[other] { $count } richieste di collegamento di certificati
     }
+sign-in-rules-lock-out = Con questa regola non potrebbe più accedere. La modifichi, oppure aggiunga prima una regola che Le consenta l’accesso.
+proxy-delete = Elimina i proxy salvati
+proxy-deleted = I proxy salvati sono stati eliminati.

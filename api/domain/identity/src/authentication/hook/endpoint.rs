@@ -160,7 +160,11 @@ impl HookEndpoint {
     }
 
     fn admit(&self, query: &HookQuery) -> HookAnswer {
-        HookAnswer { hook: self.name.clone(), subject: query.subject.clone(), ..HookAnswer::default() }
+        HookAnswer {
+            hook: record::format_answer_key(&self.name, self.revision),
+            subject: query.subject.clone(),
+            ..HookAnswer::default()
+        }
     }
 
     /// Returns the answer that takes the place of a failed request, if the hook may be skipped.
@@ -192,16 +196,15 @@ impl HookEndpoint {
     }
 
     fn parse_webhook_body(&self, query: &HookQuery, body: &[u8]) -> Result<HookVerdict, InvalidHookResponseError> {
-        let response: HookResponse = match serde_json::from_slice(body) {
-            Ok(response) => response,
+        let decision = serde_json::from_slice::<Value>(body)
+            .ok()
+            .and_then(|body| Some(body.get("decision")?.as_str()?.to_owned()));
+        let response: HookResponse = match (serde_json::from_slice(body), decision.as_deref()) {
+            (Ok(response), Some(_)) => response,
             // A denial holds whatever else is wrong, also for a hook that may be skipped.
-            Err(_)
-                if serde_json::from_slice::<Value>(body)
-                    .is_ok_and(|body| body.get("decision").is_some_and(|value| value == "deny")) =>
-            {
-                return Ok(HookVerdict::Deny(String::new()));
-            }
-            Err(error) => return Err(invalid(format!("the response is invalid: {error}"))),
+            (Err(_), Some("deny")) => return Ok(HookVerdict::Deny(String::new())),
+            (Err(error), _) => return Err(invalid(format!("the response is invalid: {error}"))),
+            (Ok(_), None) => return Err(invalid("the response is not an object with the string member decision")),
         };
         match response.decision {
             HookDecision::Allow => {}
@@ -278,7 +281,14 @@ pub fn prepare_test(
     match point {
         HookPoint::Registration => {
             query.data.retain(|name, _| ["realm", "user"].contains(&name.as_str()));
-            query.data.extend([("method".to_owned(), "form".into()), ("fields".to_owned(), json!({}))]);
+            query.data.get_mut("user").and_then(Value::as_object_mut).and_then(|user| user.remove("id"));
+            let members = [
+                ("method", json!("form")),
+                ("fields", json!({})),
+                ("email_verified", json!(false)),
+                ("certificate", Value::Null),
+            ];
+            query.data.extend(members.map(|(name, value)| (name.to_owned(), value)));
         }
         HookPoint::SignIn => drop(query.data.insert("method".to_owned(), "password".into())),
         HookPoint::Token => {}

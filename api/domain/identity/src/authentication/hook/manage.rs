@@ -45,9 +45,9 @@ pub struct SavedHook {
     pub has_new_secret: bool,
 }
 
-/// Returns the server that a decision service's secret is sent to.
-fn find_secret_recipient(hook: &Hook) -> Option<url::Origin> {
-    Url::parse(if hook.token_url.is_empty() { &hook.url } else { &hook.token_url }).ok().map(|url| url.origin())
+/// Returns the servers that get a decision service's secret, or the tokens that are obtained with it.
+fn list_secret_recipients(hook: &Hook) -> [Option<url::Origin>; 2] {
+    [&hook.url, &hook.token_url].map(|url| Url::parse(url).ok().map(|url| url.origin()))
 }
 
 /// Returns the secret to store, if it is not kept.
@@ -73,7 +73,7 @@ fn resolve_secret(
         HookSecret::Generate(_) if hook.is_authzen => return Err(invalid("a decision service has no signing key")),
         HookSecret::KeepOrGenerate(_) if hook.is_authzen => {
             return match old.filter(|old| !old.secret.is_empty()) {
-                Some(old) if find_secret_recipient(old) != find_secret_recipient(hook) => {
+                Some(old) if list_secret_recipients(old) != list_secret_recipients(hook) => {
                     Err(invalid("the stored secret is not sent to a different server: specify it again"))
                 }
                 None if !hook.token_url.is_empty() => Err(invalid("is required with token_url")),
@@ -248,16 +248,23 @@ pub(crate) fn list_for_client(read: &impl Read, realm: &RealmId, id: &str) -> Re
     Ok(hooks.filter(|hook| hook.row.clients.iter().any(|listed| listed == id)).map(|hook| hook.key.1).collect())
 }
 
-/// Lists a realm's hooks by name.
+/// Lists a realm's hooks by name. A URL may contain a credential, so only administrators see more than its origin.
 ///
 /// # Errors
 /// When the caller may not read the realm, or storage fails.
 pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<BTreeMap<String, HookSettings>, AbortError> {
     access::authorize_read(read, realm, caller, Permission::ReadRealm)?;
-    record::load_all(read, realm)?
-        .into_iter()
-        .map(|hook| Ok((hook.key.1, HookSettings::from_stored(&hook.row)?)))
-        .collect()
+    let shows_urls = access::check_permissions(read, realm, caller, &[Permission::Administer])? == [true];
+    let mut hooks = BTreeMap::new();
+    for mut hook in record::load_all(read, realm)? {
+        for url in
+            [&mut hook.row.url, &mut hook.row.redirect_url, &mut hook.row.token_url].into_iter().filter(|_| !shows_urls)
+        {
+            *url = Url::parse(url).map(|url| url.origin().ascii_serialization()).unwrap_or_default();
+        }
+        hooks.insert(hook.key.1, HookSettings::from_stored(&hook.row)?);
+    }
+    Ok(hooks)
 }
 
 /// Lists the enabled hooks that a token depends on: those of its clients and, for a user, the sign-in hooks.

@@ -19,7 +19,7 @@ use crate::users::access_blocker::AccessMethod;
 type QueryResult = Result<Option<Box<HookQuery>>, AbortError>;
 
 impl HookQuery {
-    /// Starts a query for the enabled hooks of a point that `applies` selects, if there are any.
+    /// Starts a query for the enabled hooks of a point that `applies` selects by their answer key, if there are any.
     fn new(
         read: &impl Read,
         realm: &RealmId,
@@ -29,7 +29,10 @@ impl HookQuery {
     ) -> Result<Option<Box<Self>>, AbortError> {
         let stored = record::load_all(read, realm)?.into_iter();
         let hooks: Vec<String> = stored
-            .filter(|hook| hook.row.is_enabled_at(point) && applies(&hook.key.1, &hook.row))
+            .filter(|hook| {
+                hook.row.is_enabled_at(point)
+                    && applies(&record::format_answer_key(&hook.key.1, hook.revision), &hook.row)
+            })
             .map(|hook| hook.key.1)
             .collect();
         Ok((!hooks.is_empty()).then(|| Box::new(Self::for_hooks(realm, point, subject, hooks))))
@@ -80,7 +83,7 @@ pub fn find_for_registration(
     if !realm.row.extension_use().registration_hooks {
         return Ok(None);
     }
-    let is_open = |name: &str, _: &Hook| !answers.has(name, subject);
+    let is_open = |key: &str, _: &Hook| !answers.has(key, subject);
     let mut query = HookQuery::new(read, &realm.key, HookPoint::Registration, subject.to_owned(), is_open)?;
     if let Some(query) = &mut query
         && let Value::Object(members) = describe()
@@ -104,7 +107,7 @@ pub fn find_for_sign_in(
     if !realm.row.extension_use().sign_in_hooks {
         return Ok(None);
     }
-    let is_open = |name: &str, _: &Hook| !passed.iter().any(|hook| hook == name);
+    let is_open = |key: &str, _: &Hook| !passed.iter().any(|hook| hook == key);
     let mut query = HookQuery::new(read, &realm.key, HookPoint::SignIn, subject.user.to_string(), is_open)?;
     if let Some(query) = &mut query {
         query.add_user(read, realm, subject)?;
@@ -147,9 +150,9 @@ pub(crate) fn find_for_token(
     }
     let subject_client = request.subject_client.unwrap_or_else(|| request.client.client_id());
     let subject = request.user.map_or_else(|| subject_client.to_string(), |subject| subject.user.to_string());
-    let is_open = |name: &str, hook: &Hook| {
+    let is_open = |key: &str, hook: &Hook| {
         all().any(|client| hook.clients.iter().any(|id| id == client.client_id().as_str()))
-            && !answers.has(name, &subject)
+            && !answers.has(key, &subject)
     };
     let mut query = HookQuery::new(read, &realm.key, HookPoint::Token, subject.clone(), is_open)?;
     if let Some(query) = &mut query {

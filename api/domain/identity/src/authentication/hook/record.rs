@@ -122,3 +122,8 @@ pub(super) fn load_all(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRe
 pub(super) fn get(read: &impl Read, realm: &RealmId, name: &str) -> Result<Option<StoredRecord<Hooks>>, AbortError> {
     if read.level() < Hooks::SINCE { Ok(None) } else { read.get::<Hooks>(&(realm.clone(), name.to_owned())) }
 }
+
+/// Returns the key under which a hook's answer counts. A hook that is changed or re-created must answer again.
+pub(super) fn format_answer_key(name: &str, revision: raft_store_core::Revision) -> String {
+    format!("{name}@{}", revision.0)
+}

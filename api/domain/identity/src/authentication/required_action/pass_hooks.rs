@@ -91,8 +91,13 @@ pub fn pass_hooks(
     }
     let (step_hook, step_state) =
         external_step.map(|(hook, state)| (hook.to_owned(), state.as_bytes().to_vec())).unwrap_or_default();
+    let repeats_step = !step_hook.is_empty() && step_hook == pending.record.step_hook;
     let mut record = PendingSignIn { step_hook, step_state, ..pending.record };
     record.passed_hooks.extend(answers.list_passed(user));
+    // Each repetition extends the sign-in, so the answers of the other hooks would otherwise count indefinitely.
+    if repeats_step {
+        record.passed_hooks.clear();
+    }
     advance(tx, &realm.key, token, next, record, &[])?;
     Ok(TxDecision::Commit(Ok(())))
 }

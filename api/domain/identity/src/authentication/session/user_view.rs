@@ -11,6 +11,9 @@ use crate::realms::realm;
 use crate::users::user;
 use crate::{TxResult, fail};
 
+/// How far the clock of the node that shows a view may be behind that of the node that started it.
+const CLOCK_SKEW_MS: u64 = 10_000;
+
 /// The realm does not allow the view, or the user does not exist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("this user's pages cannot be viewed")]
@@ -77,7 +80,9 @@ pub fn resolve(read: &impl Read, session: &LiveSession) -> Result<Option<LiveSes
         return Ok(None);
     };
     let id = view.user_id()?;
-    if !access::can_view_user(read, realm, &Caller::session(session, None, ""), id)? {
+    let minutes = realm::get(read, realm)?.map_or(0, |realm| realm.row.view_as_user_minutes);
+    let exceeds_limit = view.expires_ms > read.now().plus_ms(u64::from(minutes) * 60_000 + CLOCK_SKEW_MS).0;
+    if exceeds_limit || !access::can_view_user(read, realm, &Caller::session(session, None, ""), id)? {
         return Ok(None);
     }
     user::get(read, realm, id)?

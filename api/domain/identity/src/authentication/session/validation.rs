@@ -102,7 +102,8 @@ impl LiveSession {
     }
 
     /// Returns the upstream provider's authentication context class; empty if there is none.
-    pub(crate) fn upstream_acr(&self) -> &str {
+    #[must_use]
+    pub fn upstream_acr(&self) -> &str {
         self.upstream().map_or("", |upstream| &upstream.acr)
     }
 

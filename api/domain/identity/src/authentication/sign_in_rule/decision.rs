@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::ids::ClientId;
+use crate::ids::{ClientId, UserId};
 use crate::tokens::custom_claim::EvaluationFailure;
 
 /// The effect of the rule that decided.
@@ -46,6 +46,8 @@ impl RuleOutcome {
 pub struct RuleDecision {
     /// The client that the list belongs to; `None` for the realm's list.
     pub client: Option<ClientId>,
+    /// The user whom the rule was evaluated for; `None` for a service without an owner.
+    pub user: Option<UserId>,
     /// The rule's name.
     pub rule: String,
     /// The rule's effect.

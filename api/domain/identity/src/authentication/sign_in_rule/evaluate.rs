@@ -91,6 +91,7 @@ fn evaluate_lists(
             };
             decisions.push(RuleDecision {
                 client: owner.clone(),
+                user: Some(subject.user),
                 rule: rule.name.clone(),
                 outcome,
                 message: rule.message.clone(),
@@ -137,7 +138,13 @@ pub(crate) fn check_owners(
         // Anyone can register a client without an owner.
         let outcome = RuleOutcome::Failed(EvaluationFailure::NoUser);
         return Ok(lists.into_iter().filter(|(owner, _)| owner.is_some()).find_map(|(client, rules)| {
-            Some(RuleDecision { client, rule: rules.into_iter().next()?.name, outcome, message: String::new() })
+            Some(RuleDecision {
+                client,
+                user: None,
+                rule: rules.into_iter().next()?.name,
+                outcome,
+                message: String::new(),
+            })
         }));
     }
     for (_, rules) in &mut lists {

@@ -18,4 +18,4 @@ pub use manage::{format_audit_object, list, list_clients, set};
 pub(crate) use record::RuleLists;
 #[cfg(test)]
 pub(crate) use record::StoredRule;
-pub(crate) use references::{is_restricting_group, list_names, list_targets};
+pub(crate) use references::{is_any_attribute_read, is_restricting_group, list_names, list_targets};

@@ -6,7 +6,7 @@ use super::definition::RuleAction;
 use super::record::{self, StoredRule};
 use crate::ids::{ClientId, GroupId, RealmId};
 use crate::references::ReferenceTarget;
-use crate::tokens::custom_claim::{has_only_tests, list_tested_groups, list_tested_roles};
+use crate::tokens::custom_claim::{has_only_tests, list_tested_groups, list_tested_roles, reads_attribute};
 use crate::users::app_role::effective;
 
 /// A group or role that a rule tests for, with the rule's client and name.
@@ -51,4 +51,11 @@ pub(crate) fn is_restricting_group(read: &impl Read, realm: &RealmId, group: Gro
         }
     }
     Ok(tests_roles && !effective::assigned_to_groups(read, realm, &[group])?.is_empty())
+}
+
+/// Whether a rule may read one of these attributes.
+pub(crate) fn is_any_attribute_read(read: &impl Read, realm: &RealmId, names: &[&str]) -> Result<bool, AbortError> {
+    let lists = record::load_all(read, realm)?;
+    let mut rules = lists.iter().flat_map(|list| &list.row.rules);
+    Ok(rules.any(|rule| names.iter().any(|name| reads_attribute(&rule.condition, name))))
 }

@@ -18,6 +18,9 @@ use crate::tokens::scope::ScopeList;
 use crate::tokens::token::{self, IssueTokenError, UserAuthentication};
 use crate::users::access_blocker::AccessMethod;
 
+/// How long the answer of a client's hooks counts, since a cookie has no refresh at which they could be asked.
+const HOOK_VALIDITY_MS: u64 = 3_600_000;
+
 /// A request that may reach the application.
 #[derive(Clone, Debug)]
 pub struct AdmittedRequest {
@@ -139,6 +142,9 @@ pub(super) fn admit(
     let rule_target = RuleTarget { client: &client, audiences: &[], scopes: &identity.scopes };
     if let Some(error) = token::check_user_rules(read, realm, subject, rule_target)? {
         return Ok(Err(error.into()));
+    }
+    if client.row.has_token_hooks && read.now().0 >= content.hooks_passed_ms.saturating_add(HOOK_VALIDITY_MS) {
+        return Ok(Err(ForwardAuthDenial::HooksDue));
     }
     if !identity.scopes.iter().all(|scope| grant.scope.split(' ').any(|granted| granted == scope.as_str())) {
         return Ok(Err(ForwardAuthDenial::ScopeNotGranted));

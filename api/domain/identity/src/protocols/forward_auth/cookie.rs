@@ -47,6 +47,9 @@ pub(super) struct CookieContent {
     /// The session's key when the cookie was issued, which saves a search by `sid`.
     #[prost(bytes = "vec", tag = "3")]
     pub(super) session_hash: Vec<u8>,
+    /// The time at which the client's hooks admitted the user, in ms of cluster time; zero if it had none.
+    #[prost(uint64, tag = "4")]
+    pub(super) hooks_passed_ms: u64,
 }
 
 impl CookieContent {

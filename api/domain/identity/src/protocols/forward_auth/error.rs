@@ -37,6 +37,9 @@ pub enum ForwardAuthDenial {
     /// The client has gained a scope, or the user removed one from the authorization request.
     #[error("the sign-in does not cover all of the client's scopes")]
     ScopeNotGranted,
+    /// The client's hooks have not been asked recently.
+    #[error("the client's hooks must be asked again")]
+    HooksDue,
 }
 
 impl ForwardAuthDenial {

@@ -105,7 +105,11 @@ pub fn redeem_code(
     // A cookie holds at most 4 KiB, so the parts of the grant that no check reads are omitted.
     let grant = Grant { audience: Vec::new(), claims: None, upstream_acr: String::new(), ..code.row.grant()?.clone() };
     let target = ProtectedOrigin { client: grant.client()?, origin: origin.to_owned() };
-    let mut content = CookieContent { grant, sid: code.row.forward_auth_sid.clone(), session_hash: Vec::new() };
+    let has_hooks =
+        crate::clients::client::get(tx, &realm.key, &target.client)?.is_some_and(|client| client.row.has_token_hooks);
+    let hooks_passed_ms = if has_hooks { tx.now().0 } else { 0 };
+    let mut content =
+        CookieContent { grant, sid: code.row.forward_auth_sid.clone(), session_hash: Vec::new(), hooks_passed_ms };
     let admitted = match admit(tx, realm, &target, &content)? {
         Ok(admitted) => admitted,
         Err(denial) => return fail(denial),

@@ -20,15 +20,44 @@ impl CompiledExpression {
     }
 }
 
-/// Whether a condition has `==` or `!=` between a whole attribute and a string or number. Such a rule would apply to no
+/// Whether a condition compares a whole attribute, `user` or `client` with a single value. Such a rule would apply to no
 /// user, or to all.
-fn compares_attribute_with_value(tokens: &[&str]) -> bool {
-    let is_value = |token: &str| token.starts_with(['\'', '"']) || token.starts_with(|c: char| c.is_ascii_digit());
+fn compares_collection_with_value(tokens: &[&str]) -> bool {
+    let is_value = |token: &str| {
+        token.starts_with(['\'', '"'])
+            || token.starts_with(|c: char| c.is_ascii_digit())
+            || token.eq_ignore_ascii_case("true")
+            || token.eq_ignore_ascii_case("false")
+    };
     (0..tokens.len()).filter_map(|start| tokens.split_at_checked(start)).any(|(before, rest)| {
-        let (["attributes", ".", _, after @ ..] | ["attributes", "[", _, "]", after @ ..]) = rest else { return false };
-        let is_whole = !matches!(after.first(), Some(&("[" | "|" | ".")));
-        matches!(after, ["=" | "!", "=", value, ..] if is_value(value))
-            || (is_whole && matches!(before, [.., value, "=" | "!", "="] if is_value(value)))
+        let (["attributes", ".", _, after @ ..]
+        | ["attributes", "[", _, "]", after @ ..]
+        | ["user" | "client", after @ ..]) = rest
+        else {
+            return false;
+        };
+        let is_whole = !matches!(after.first(), Some(&("[" | "|" | "."))) && before.last() != Some(&".");
+        let is_compared = match after {
+            ["=" | "!", "=", value, ..] | ["in", "[" | "(", value, ..] | ["not", "in", "[" | "(", value, ..] => {
+                is_value(value)
+            }
+            ["is", "eq" | "ne" | "equalto" | "in", ..] | ["is", "not", "eq" | "ne" | "equalto" | "in", ..] => true,
+            _ => matches!(before, [.., value, "=" | "!", "="] if is_value(value)),
+        };
+        is_whole && is_compared
+    })
+}
+
+/// Whether a condition may depend on the attribute with this name.
+pub(crate) fn reads_attribute(expression: &str, name: &str) -> bool {
+    let tokens: Vec<&str> = tokenize(expression).into_iter().map(|(_, token)| token).collect();
+    (0..tokens.len()).filter_map(|start| tokens.get(start..)).any(|rest| match rest {
+        ["attributes", ".", read, ..] => *read == name,
+        ["attributes", "[", read, "]", ..] if read.starts_with(['\'', '"']) && !read.contains('\\') => {
+            read.trim_matches(['\'', '"']) == name
+        }
+        ["attributes", ..] => true,
+        _ => false,
     })
 }
 
@@ -46,8 +75,19 @@ pub(crate) fn validate_condition(text: &str) -> Result<(), String> {
             return Err(format!("{variable} can only be tested for one name at a time, as in 'NAME' in {variable}"));
         }
     }
-    if compares_attribute_with_value(&tokens.iter().map(|(_, token)| *token).collect::<Vec<_>>()) {
-        return Err("an attribute is a list, which never equals a value: write 'VALUE' in attributes.NAME".to_owned());
+    let words: Vec<&str> = tokens.iter().map(|(_, token)| *token).collect();
+    if compares_collection_with_value(&words) {
+        return Err(
+            "an attribute is a list, and user and client are objects, so they never equal a value: write 'VALUE' in \
+                    attributes.NAME, user.username or client.id"
+                .to_owned(),
+        );
+    }
+    let tests_path = |rest: &[&str]| matches!(rest, [scope, "in", "scopes", ..] | [scope, "not", "in", "scopes", ..] if scope.contains(":/"));
+    if (0..words.len()).filter_map(|start| words.get(start..)).any(tests_path) {
+        return Err("a client could avoid a test for one path by requesting another: write, for example, \
+                    scopes | select('startingwith', 'storage.modify:') | list | length > 0"
+            .to_owned());
     }
     let context = ExpressionContext::build("1", &["openid"], &typical_user(), |_| true);
     match CompiledExpression::from_stored(text).and_then(|condition| condition.test(&context)) {

@@ -20,7 +20,7 @@ mod value;
 mod expression_test;
 
 pub(crate) use binding::{bind, list_tested_groups, list_tested_roles, unbind};
-pub(crate) use condition::{has_only_tests, validate_condition};
+pub(crate) use condition::{has_only_tests, reads_attribute, validate_condition};
 pub(crate) use context::{ExpressionContext, UserVariables};
 pub use definition::ClaimDefinition;
 pub use error::{ClaimEvaluationError, CustomClaimError, EvaluationFailure};

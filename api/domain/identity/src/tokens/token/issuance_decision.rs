@@ -359,20 +359,6 @@ pub(super) fn decide_with(
     }))
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn expires_in_is_a_positive_number() {
-        assert_eq!(parse_expires_in("1"), Ok(1));
-        assert_eq!(parse_expires_in("9999999999"), Ok(u32::MAX));
-        for bad in ["", "0", "00", "-1", "+1", "1.5", "abc", "1e3", " 1", "99999999999", "١"] {
-            assert_eq!(parse_expires_in(bad), Err(InvalidExpiresInError), "{bad:?}");
-        }
-    }
-}
-
 /// Requires the answers of the hooks that a request must pass, and adds their claims. A grant in which the user
 /// authenticates is also a sign-in. Its hooks are asked even if a rule denies it, because the rule may read an attribute
 /// that they set.
@@ -416,4 +402,18 @@ fn apply_hooks(
         .custom_claims
         .add_hook_claims(answers.to_claims(), &[ClaimDestination::AccessToken, ClaimDestination::IdToken]);
     Ok(Ok(permit))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn expires_in_is_a_positive_number() {
+        assert_eq!(parse_expires_in("1"), Ok(1));
+        assert_eq!(parse_expires_in("9999999999"), Ok(u32::MAX));
+        for bad in ["", "0", "00", "-1", "+1", "1.5", "abc", "1e3", " 1", "99999999999", "١"] {
+            assert_eq!(parse_expires_in(bad), Err(InvalidExpiresInError), "{bad:?}");
+        }
+    }
 }

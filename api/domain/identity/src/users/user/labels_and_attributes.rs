@@ -26,6 +26,7 @@ pub fn set_attribute(
 ) -> TxResult<StoredRecord<Users>, UpdateUserError> {
     access::authorize(tx, &realm.key, caller, Permission::Administer)?;
     let Some(stored) = lookup::get(tx, &realm.key, id)? else { return fail(UpdateUserError::NotFound) };
+    let attribute = &Attribute { provenance: provenance.to_stored(), ..attribute.clone() };
     let mut attributes = stored.row.attributes;
     match attributes.iter_mut().find(|existing| existing.name == attribute.name) {
         Some(existing) => existing.clone_from(attribute),

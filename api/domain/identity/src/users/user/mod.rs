@@ -78,6 +78,7 @@ pub use record::{
     Administrators, User, UserByEmail, UserByExternalId, UserByLinkedIdentity, UserByName, UserNotBefore, UserStatus,
     Users, UsersBeingDeleted, UsersWithEmail,
 };
+pub use revoke_access::is_revoked_since;
 pub(crate) use revoke_access::revoke_access;
 pub use similar_names::UsersByFullName;
 pub use source_link::SourceLink;

@@ -67,6 +67,7 @@ pub fn move_issuer(
     }
     match write(tx, stored.key, row)? {
         Some(stored) => {
+            super::stored_proxy::remove_unlinked(tx, &stored)?;
             let changes = json!({ "from_issuer": from.as_str(), "to_issuer": to.as_str() });
             write_access.record_event(tx, "user.move_certificates", &id.to_string(), changes)?;
             Ok(TxDecision::Commit(Ok(stored)))

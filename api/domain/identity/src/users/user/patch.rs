@@ -16,7 +16,7 @@ use crate::text::mailbox;
 /// replaced as a whole: to add or remove an entry, compute the new list in the same transaction.
 ///
 /// The provenance in list entries is ignored: new entries get the writer's provenance, and existing ones keep their
-/// own.
+/// own. As an exception, an attribute with the writer's provenance confirms a value that the user has entered.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the fields of `User`, which documents them")]
 pub struct UserPatch {
@@ -171,6 +171,9 @@ impl UserPatch {
         }
         if let Some(domain) = &self.home_organization {
             validation::check_text("homeOrganization", domain, 253)?;
+            if !domain.chars().all(|c| c.is_alphanumeric() || matches!(c, '.' | '-')) {
+                return validation::invalid("homeOrganization", "must be a domain name");
+            }
             row.home_organization.clone_from(domain);
         }
         if let Some(emails) = &self.emails {
@@ -235,8 +238,10 @@ fn merge_emails(old: &[Email], mut new: Vec<Email>, provenance: Provenance) -> V
 fn merge_attributes(old: &[Attribute], mut new: Vec<Attribute>, provenance: Provenance) -> Vec<Attribute> {
     for attribute in &mut new {
         let is_same_attribute = |before: &&Attribute| before.name == attribute.name && before.value == attribute.value;
-        attribute.provenance =
-            old.iter().find(is_same_attribute).map_or(provenance.to_stored(), |before| before.provenance);
+        let is_confirmed = attribute.provenance == provenance.to_stored();
+        let is_kept = |kept: &i32| !is_confirmed || *kept != Provenance::SelfService.to_stored();
+        let kept = old.iter().find(is_same_attribute).map(|before| before.provenance).filter(is_kept);
+        attribute.provenance = kept.unwrap_or(provenance.to_stored());
     }
     new
 }

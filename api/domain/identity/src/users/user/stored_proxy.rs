@@ -11,6 +11,7 @@ use super::distinguished_name::DistinguishedName;
 use super::lookup;
 use super::parts::Certificate;
 use super::record::{User, Users};
+use super::revoke_access::is_revoked_since;
 use super::update::write;
 use crate::access::{self, Caller, Permission};
 use crate::clients::client::AuthenticatedClient;
@@ -34,7 +35,8 @@ pub(crate) struct StoredProxy {
     pub(crate) sealed: Vec<u8>,
     #[prost(uint64, tag = "4")]
     pub(crate) expires_ms: u64,
-    /// The revision at which the proxy was stored. A restore invalidates it, because the user may have deleted it since.
+    /// The revision at which the proxy was stored. A restore invalidates it, because the user may have deleted it
+    /// since.
     #[prost(uint64, tag = "5")]
     pub(crate) created_revision: u64,
 }
@@ -90,6 +92,7 @@ pub struct UnsealedProxy {
     pub pem: Zeroizing<String>,
     /// The subject of the user's certificate.
     pub identity: String,
+    created_revision: u64,
 }
 
 fn load(read: &impl Read, key: &(RealmId, UserId)) -> Result<Vec<StoredProxy>, AbortError> {
@@ -173,11 +176,12 @@ pub fn store(
 /// Inner error: the user has none.
 pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: UserId, caller: &Caller) -> TxResult<(), StoredProxyError> {
     let write_access = access::authorize(tx, realm, caller, Permission::ManageLinks(id))?;
-    let has_proxy =
-        |user: &StoredRecord<Users>| user.row.certificates.iter().any(|linked| linked.proxy_expires_ms != 0);
-    let Some(StoredRecord { key, mut row, .. }) = lookup::get(tx, realm, id)?.filter(has_proxy) else {
+    let Some(StoredRecord { key, mut row, .. }) = lookup::get(tx, realm, id)? else {
         return fail(StoredProxyError::NotFound);
     };
+    if load(tx, &key)?.is_empty() && row.certificates.iter().all(|linked| linked.proxy_expires_ms == 0) {
+        return fail(StoredProxyError::NotFound);
+    }
     for linked in &mut row.certificates {
         linked.proxy_expires_ms = 0;
     }
@@ -187,42 +191,83 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: UserId, caller: &Caller) -> 
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Returns the caller's proxy that lasts longest, among those whose certificate has this issuer, and records that the
-/// client gets a proxy from it.
+/// Returns the proxies that may still be used. Whatever revokes a user's sessions also ends their proxies.
+fn load_usable(read: &impl Read, user: &StoredRecord<Users>) -> Result<Vec<StoredProxy>, AbortError> {
+    let mut usable = Vec::new();
+    for proxy in load(read, &user.key)? {
+        let created = Revision(proxy.created_revision);
+        if read.now().0 < proxy.expires_ms
+            && user.row.certificates.iter().any(|linked| proxy.belongs_to(linked))
+            && !is_revoked_since(read, &user.key, created)?
+            && restore::is_session_retained(read, created)?
+        {
+            usable.push(proxy);
+        }
+    }
+    Ok(usable)
+}
+
+/// Whether a user's certificate has a stored proxy that may still be used.
 ///
 /// # Errors
-/// Inner error: see [`StoredProxyError`]. Outer error: the caller may not obtain proxies, or storage fails.
+/// When storage fails.
+pub fn is_usable(read: &impl Read, user: &StoredRecord<Users>, certificate: &Certificate) -> Result<bool, AbortError> {
+    Ok(certificate.proxy_expires_ms != 0 && load_usable(read, user)?.iter().any(|proxy| proxy.belongs_to(certificate)))
+}
+
+/// Returns the caller's proxies whose certificate has this issuer, starting with the one that lasts longest. A proxy
+/// that is signed with one of them may be sent only after [`record_issue`] has succeeded.
+///
+/// # Errors
+/// When the caller may not obtain proxies, or storage fails.
 pub fn unseal_for_client(
-    tx: &mut Tx<'_>,
-    realm: &StoredRecord<Realms>,
+    read: &impl Read,
+    realm: &RealmId,
     client: &AuthenticatedClient,
     issuer: Option<&DistinguishedName>,
     caller: &Caller,
-) -> TxResult<UnsealedProxy, StoredProxyError> {
+) -> Result<Vec<UnsealedProxy>, AbortError> {
+    let (id, _) = access::authorize_proxy_generation(read, realm, caller, client)?;
+    let Some(user) = lookup::get(read, realm, id)? else { return Ok(Vec::new()) };
+    let mut proxies = load_usable(read, &user)?;
+    proxies.retain(|proxy| {
+        issuer.is_none_or(|wanted| {
+            DistinguishedName::parse(&proxy.issuer).is_ok_and(|name| name.normalised() == wanted.normalised())
+        })
+    });
+    proxies.sort_by_key(|proxy| std::cmp::Reverse(proxy.expires_ms));
+    let unseal = |proxy: StoredProxy| {
+        let pem =
+            String::from_utf8_lossy(&read.open::<StoredProxies>(&user.key, &SealedValue(proxy.sealed))?).into_owned();
+        Ok(UnsealedProxy {
+            pem: Zeroizing::new(pem),
+            identity: proxy.subject,
+            created_revision: proxy.created_revision,
+        })
+    };
+    proxies.into_iter().map(unseal).collect()
+}
+
+/// Checks again that the client may use a stored proxy, and records that it gets the new proxy with this serial number.
+///
+/// # Errors
+/// Inner error: see [`StoredProxyError`]. Outer error: the caller may not obtain proxies, or storage fails.
+pub fn record_issue(
+    tx: &mut Tx<'_>,
+    realm: &StoredRecord<Realms>,
+    client: &AuthenticatedClient,
+    (used, serial): (&UnsealedProxy, &str),
+    caller: &Caller,
+) -> TxResult<(), StoredProxyError> {
     let (id, write_access) = access::authorize_proxy_generation(tx, &realm.key, caller, client)?;
     if realm.row.proxy_certificate_seconds == 0 {
         return fail(StoredProxyError::Disabled);
     }
     let Some(user) = lookup::get(tx, &realm.key, id)? else { return fail(StoredProxyError::NotFound) };
-    let is_requested = |proxy: &StoredProxy| {
-        issuer.is_none_or(|wanted| {
-            DistinguishedName::parse(&proxy.issuer).is_ok_and(|name| name.normalised() == wanted.normalised())
-        })
-    };
-    let mut usable = Vec::new();
-    for proxy in load(tx, &user.key)? {
-        let is_current =
-            tx.now().0 < proxy.expires_ms && user.row.certificates.iter().any(|linked| proxy.belongs_to(linked));
-        if is_current && is_requested(&proxy) && restore::is_session_retained(tx, Revision(proxy.created_revision))? {
-            usable.push(proxy);
-        }
-    }
-    let Some(proxy) = usable.into_iter().max_by_key(|proxy| proxy.expires_ms) else {
+    if !load_usable(tx, &user)?.iter().any(|proxy| proxy.created_revision == used.created_revision) {
         return fail(StoredProxyError::NotFound);
-    };
-    let pem = Zeroizing::new(
-        String::from_utf8_lossy(&tx.open::<StoredProxies>(&user.key, &SealedValue(proxy.sealed))?).into_owned(),
-    );
-    write_access.record_event(tx, "user.generate_proxy", &id.to_string(), json!({ "client": client.id().as_str() }))?;
-    Ok(TxDecision::Commit(Ok(UnsealedProxy { pem, identity: proxy.subject })))
+    }
+    let changes = json!({ "client": client.id().as_str(), "serial": serial });
+    write_access.record_event(tx, "user.generate_proxy", &id.to_string(), changes)?;
+    Ok(TxDecision::Commit(Ok(())))
 }

@@ -5,12 +5,14 @@ use serde_json::json;
 
 use super::create::{ERASED_MESSAGE, TakenValue, find_conflict};
 use super::managed_fields::{self, ManagedBySourceError};
+use super::parts::Attribute;
 use super::parts::Provenance;
 use super::patch::{UserPatch, changed_fields};
 use super::record::{User, UserStatus, Users, UsersWithEmail, email_key};
 use super::validation::InvalidUserError;
 use super::{administrators, lookup, status};
 use crate::access::{self, Caller, Permission};
+use crate::authentication::sign_in_rule;
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
 use crate::lifecycle::erasure;
@@ -92,6 +94,13 @@ pub fn update(
     }
     if row.emails != stored.row.emails {
         access::deny_skipped_factor(tx, &realm.key, caller, id)?;
+    }
+    // Even if users may edit an attribute, they must not remove a value by which a sign-in rule restricts them.
+    let is_lost =
+        |old: &&Attribute| old.provenance != Provenance::SelfService.to_stored() && !row.attributes.contains(old);
+    let lost: Vec<&str> = stored.row.attributes.iter().filter(is_lost).map(|old| old.name.as_str()).collect();
+    if !lost.is_empty() && sign_in_rule::is_any_attribute_read(tx, &realm.key, &lost)? {
+        access::authorize(tx, &realm.key, caller, Permission::Administer)?;
     }
     // A service account is exempt from the AUP and from some MFA rules.
     if row.service_account && !stored.row.service_account && caller.user_id() == Some(id) {

@@ -78,7 +78,7 @@ impl ClassifiedError for InvalidUserError {
     }
 }
 
-const fn invalid<T>(field: &'static str, reason: &'static str) -> Result<T, InvalidUserError> {
+pub(super) const fn invalid<T>(field: &'static str, reason: &'static str) -> Result<T, InvalidUserError> {
     Err(InvalidUserError { field, reason })
 }
 

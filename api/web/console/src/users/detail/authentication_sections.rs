@@ -6,7 +6,7 @@ use woad_identity::access::Permission;
 use woad_identity::authentication::factor::{MAX_FAILURES, UserFactors};
 use woad_identity::authentication::password::find_forbidding_source;
 use woad_identity::users::identity_source::password_source;
-use woad_identity::users::user::{Certificate, DistinguishedName, LinkedIdentity, SshKey, Users};
+use woad_identity::users::user::{Certificate, DistinguishedName, LinkedIdentity, SshKey, Users, stored_proxy};
 use woad_identity::{ClientId, RecordKey as _, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;
@@ -99,7 +99,7 @@ pub(super) fn credentials_section(
     let remove = |label: &str, action: UserAction, fields: &[(&str, &str)]| {
         can_link.then(|| SectionButton::user_action(lang.with("user-unlink", "what", label), id, action, fields))
     };
-    let certificate_row = |certificate: &Certificate| {
+    let certificate_row = |certificate: &Certificate, has_proxy: bool| {
         // Use the format that grid software uses.
         let format_dn =
             |name: &str| DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.to_openssl_form());
@@ -110,8 +110,19 @@ pub(super) fn credentials_section(
             .not_after()
             .filter(|not_after| *not_after <= now.seconds())
             .map(|_| lang.text("user-certificate-ended"));
+        let proxy = has_proxy.then(|| {
+            format!(
+                "{} {}",
+                lang.text("proxy-stored-until"),
+                woad_ui::time_format::format_date_time(lang, certificate.proxy_expires_ms).text
+            )
+        });
         SectionRow {
-            details: [lang.text("account-identity-certificate"), subject, issuer].into_iter().chain(expired).collect(),
+            details: [lang.text("account-identity-certificate"), subject, issuer]
+                .into_iter()
+                .chain(expired)
+                .chain(proxy)
+                .collect(),
             icon: Some("cert"),
             remove: remove(
                 &label,
@@ -148,7 +159,9 @@ pub(super) fn credentials_section(
     };
     rows.extend(factors_row(request, view, id)?);
     rows.extend(trusted_devices::list_rows(request, view, id)?);
-    rows.extend(row.certificates.iter().map(certificate_row));
+    for certificate in &row.certificates {
+        rows.push(certificate_row(certificate, stored_proxy::is_usable(view, user, certificate)?));
+    }
     rows.extend(row.ssh_keys.iter().map(ssh_key_row));
     rows.extend(row.linked.iter().map(identity_row));
     Ok(UserSection::new(lang, "signing-in", "user-signing-in", rows))

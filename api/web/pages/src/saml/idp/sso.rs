@@ -2,7 +2,7 @@
 
 use axum::response::Response;
 use raft_store_core::{Freshness, Read as _, TxDecision, View};
-use woad_connectors::hooks::HookClient;
+use woad_connectors::hooks::{HookClient, HookRejection};
 use woad_http::page::{PageCall, PageErrorKind, PageRenderer as _, UploadCall};
 use woad_http::{Services, WithPath};
 use woad_identity::ClientId;
@@ -15,6 +15,7 @@ use woad_identity::realms::realm;
 
 use super::metadata::{load_identity_provider, reject};
 use crate::error::{DefaultPageRenderer, PageError};
+use crate::login::render_hook_rejection;
 use crate::page;
 use crate::page_request::PageRequest;
 use crate::path::ClientPath;
@@ -77,11 +78,29 @@ pub(super) async fn start_idp_initiated(
     Ok(page::see_other(&result.await?.ok_or_else(not_found)?))
 }
 
+/// Asks the token hooks that the code in the authorization response still needs.
+async fn ask_hooks(page_request: &PageRequest) -> Result<Result<HookClient, HookRejection>, PageError> {
+    let call = &page_request.call;
+    let mut hooks = HookClient::new(&page_request.services, &call.context);
+    let Some(code) = call.query.get("code").filter(|_| call.realm.row.extension_use().token_hooks) else {
+        return Ok(Ok(hooks));
+    };
+    let find_hooks = |view: &View<'_>| match realm::get(view, &call.realm.key)? {
+        Some(realm) => hook::find_for_code(view, &realm, code, saml_idp::HOOK_GRANT_TYPE, hooks.answers()),
+        None => Ok(None),
+    };
+    Ok(match page_request.view(Freshness::Linearizable, find_hooks).await? {
+        Some(query) => hooks.ask(&query).await.map(|()| hooks),
+        None => Ok(hooks),
+    })
+}
+
 /// Converts the authorization response to the result for the application; `None` if its code does not belong to this
 /// browser or has been used.
 async fn resolve_outcome(
     page_request: &PageRequest,
     pending: &PendingSamlRequest,
+    hooks: &HookClient,
 ) -> Result<Option<Result<AssertionContent, FailureStatus>>, PageError> {
     let query = &page_request.call.query;
     let Some(code) = query.get("code") else {
@@ -90,18 +109,6 @@ async fn resolve_outcome(
         return Ok(Some(Err(if needs_interaction { FailureStatus::NoPassive } else { FailureStatus::RequestDenied })));
     };
     let realm = &page_request.call.realm.key;
-    let mut hooks = HookClient::new(&page_request.services, &page_request.call.context);
-    let find_hooks = |view: &View<'_>| match realm::get(view, realm)? {
-        Some(realm) => hook::find_for_code(view, &realm, code, saml_idp::HOOK_GRANT_TYPE, hooks.answers()),
-        None => Ok(None),
-    };
-    if page_request.call.realm.row.extension_use().token_hooks
-        && let Some(query) = page_request.view(Freshness::Linearizable, find_hooks).await?
-        && let Err(rejection) = hooks.ask(&query).await
-    {
-        rejection.into_denial().map_err(|cause| page_request.unavailable(cause))?;
-        return Ok(Some(Err(FailureStatus::RequestDenied)));
-    }
     let redeemed = page_request.transact(|tx| match (realm::get(tx, realm)?, page_request.session(tx)?) {
         (Some(realm), Some(session)) => {
             saml_idp::redeem_code_for_assertion(tx, &realm, pending, code, &session, hooks.answers())
@@ -121,7 +128,12 @@ pub(super) async fn send_response(services: Services, call: PageCall) -> Result<
     });
     let (Some(pending), now) = lookup.await? else { return Err(stale_error()) };
     let identity_provider = load_identity_provider(&page_request).await?;
-    let outcome = resolve_outcome(&page_request, &pending).await?.ok_or_else(stale_error)?;
+    let outcome = match ask_hooks(&page_request).await? {
+        Ok(hooks) => resolve_outcome(&page_request, &pending, &hooks).await?.ok_or_else(stale_error)?,
+        // A passive request must not show a page.
+        Err(HookRejection::Denied(_)) if pending.request.passive => Err(FailureStatus::RequestDenied),
+        Err(rejection) => return render_hook_rejection(&page_request, rejection, "/login".to_owned()).await,
+    };
     if let Err(status) = outcome {
         tracing::info!(client_id = pending.client, reason = ?status, "sending a SAML response without an assertion");
     }
