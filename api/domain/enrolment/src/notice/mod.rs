@@ -28,6 +28,8 @@ const CURSOR_NAME: &str = "notices";
 const BATCH_SIZE: usize = 250;
 /// Events older than a day are not reported: a user who was locked out has noticed by then.
 const MAX_EVENT_AGE_MS: u64 = DAY_MS;
+/// How far a new cursor reaches back, so that an upgraded realm without one does not report its history.
+const MAX_START_DELAY_MS: u64 = 60_000;
 
 /// The next unit of notification work for a realm.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,6 +40,18 @@ pub struct DueNotice {
     next_position: Option<u64>,
     /// The event to report, if any.
     event: Option<NoticeEvent>,
+}
+
+/// Finds the position of a new cursor. Events from before notices were enabled are not reported, but those between that
+/// change of the realm and the job's next round are.
+fn find_first_position(view: &View<'_>, realm: &StoredRecord<Realms>, head: u64) -> Result<u64, AbortError> {
+    let chain = realm.key.as_str();
+    let begin = head.saturating_sub(BATCH_SIZE as u64).max(view.audit_base(chain)?.head.count) + 1;
+    let events = view.audit_events(chain, begin, BATCH_SIZE)?;
+    let first_missed = events
+        .iter()
+        .find(|event| event.index > realm.revision && event.timestamp.plus_ms(MAX_START_DELAY_MS) > view.now());
+    Ok(first_missed.map_or(head, |event| event.number - 1))
 }
 
 /// Returns the next unit of work for a realm, if any. Only realms that have an email language send notices.
@@ -52,8 +66,7 @@ pub fn find_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Option<
     let last = match (from, is_email_enabled(&realm.row)) {
         (None, false) => return Ok(None),
         (Some(_), false) => return move_cursor(None),
-        // Events from before notices were enabled are not reported.
-        (None, true) => return move_cursor(Some(head)),
+        (None, true) => return move_cursor(Some(find_first_position(view, realm, head)?)),
         (Some(last), true) => last,
     };
     if last >= head {

@@ -83,6 +83,15 @@ fn users_are_notified_once_of_changes_to_their_account() {
 }
 
 #[test]
+fn change_between_enabling_email_and_the_first_round_is_reported() {
+    let fixture = new_fixture();
+    set_active(&fixture, false);
+    set_email_language(&fixture, "en");
+    set_active(&fixture, true);
+    assert_eq!(run_job(&fixture), ["account-restored"]);
+}
+
+#[test]
 fn changes_by_jobs_cause_no_notice() {
     let fixture = new_fixture();
     set_email_language(&fixture, "en");
