@@ -180,8 +180,11 @@ async fn cookie_stops_working_when_its_client_gets_a_hook() {
     // While the hook is disabled, a sign-in passes without an answer.
     fixture.run_operation(|tx| hook::set_disabled(tx, &vo(), "billing", true, &Caller::system()));
     let cookie = fixture.enter_wiki(&fixture.sign_in()).await;
-    fixture.advance_time(Duration::from_secs(3_599));
-    assert_eq!(fixture.check_wiki(&cookie).await.status, 200);
+    // The steps are shorter than the session's idle timeout, and end one second before the hour.
+    for seconds in [1_200, 1_200, 1_199] {
+        fixture.advance_time(Duration::from_secs(seconds));
+        assert_eq!(fixture.check_wiki(&cookie).await.status, 200);
+    }
     fixture.advance_time(Duration::from_secs(1));
     assert_eq!(fixture.check_wiki(&cookie).await.status, 401);
 }
