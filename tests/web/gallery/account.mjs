@@ -50,7 +50,7 @@ async function certificateRequest() {
 async function viewAsUser() {
   const { follow, look, menu, open, openMenu, push } = await signIn(asked.administrator);
   await open(`/people?search=${asked.user}`);
-  await follow(/^Alice/i);
+  await follow(/^Test User/);
   await openMenu('More');
   await push('View as this user');
   await look('view-as-user-home');
