@@ -1,4 +1,4 @@
-//! Metrics for sign-in rules, hooks, views as a user proxy certificates and link requests.
+//! Metrics for sign-in rules, hooks, views as a user, proxy certificates and link requests.
 
 use std::time::Duration;
 
