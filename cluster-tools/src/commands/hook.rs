@@ -226,3 +226,16 @@ pub(crate) async fn run(operator: &OperatorContext, command: HookCommand) -> Res
         }
     }
 }
+
+/// Lists the hooks of a client, given its ID or name. The list is empty if the caller may not read the hooks, or the
+/// node is of a release without them.
+pub(super) async fn list_for_client(operator: &OperatorContext, realm: &str, client: &str) -> Vec<String> {
+    let listed = operator.call(ApiCall::new(&LIST, &[realm])).await.unwrap_or_default();
+    let hooks = array_field(&listed, "hooks");
+    if hooks.is_empty() {
+        return Vec::new();
+    }
+    let Ok(id) = resolve_client_id(operator, realm, client).await else { return Vec::new() };
+    let lists_client = |hook: &&Value| array_field(hook, "clients").iter().any(|listed| *listed == id);
+    hooks.iter().filter(lists_client).map(|hook| format_cell(hook, "name")).collect()
+}

@@ -325,11 +325,20 @@ async fn list(operator: &OperatorContext, args: &SearchListArgs) -> Result<(), C
 
 async fn delete(operator: &OperatorContext, args: &ConfirmedClientArgs) -> Result<(), CliError> {
     let client = &args.client;
+    let hooks = super::hook::list_for_client(operator, &client.realm, &client.client).await.join(", ");
     let format_prompt = |name: &str| {
-        format!("Delete client {name} of realm {} with all its tokens, roles and custom claims?", client.realm)
+        let effect =
+            if hooks.is_empty() { String::new() } else { format!(" It is removed from these hooks: {hooks}.") };
+        let parts = "tokens, roles, custom claims and sign-in rules";
+        format!("Delete client {name} of realm {} with all its {parts}?{effect}", client.realm)
     };
     client.confirm(operator, &args.confirmation, format_prompt).await?;
     client.call(operator, |parts| ApiCall::new(&DELETE, parts)).await?;
+    if !hooks.is_empty() {
+        print_note(&format!(
+            "Warning: the client was removed from these hooks, which a new client with its ID does not inherit: {hooks}"
+        ));
+    }
     operator.report_deleted("client", client.client.as_str())
 }
 

@@ -1,7 +1,7 @@
 //! Deletes a client.
 
 use raft_store_core::{AbortError, Read, Table as _, Tx, TxDecision};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::error::ClientNotFoundError;
 use super::logo::ClientLogos;
@@ -25,10 +25,16 @@ use crate::{TxResult, fail};
 pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) -> TxResult<(), ClientNotFoundError> {
     let write_access = access::authorize_client_management(tx, realm, caller, id)?;
     access::authorize_dependant_deletion(tx, realm, caller, id)?;
+    let has_hooks = tx.get::<Clients>(&(realm.clone(), id.clone()))?.is_some_and(|client| client.row.has_token_hooks);
+    let changes = if has_hooks {
+        json!({ "removed_from_hooks": hook::list_for_client(tx, realm, id.as_str())? })
+    } else {
+        Value::Null
+    };
     if !delete_unchecked(tx, realm, id, caller)? {
         return fail(ClientNotFoundError);
     }
-    write_access.record_event(tx, "client.delete", id.as_str(), Value::Null)?;
+    write_access.record_event(tx, "client.delete", id.as_str(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
