@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::json;
-use woad_tests::{Browser, WebhookServer};
+use woad_tests::{Browser, BrowserPage, WebhookServer};
 
 use crate::extension_fixture::{ExtensionFixture, SCOPE, expect_page, has_session, last_request};
 
@@ -97,5 +97,36 @@ async fn other_hook_is_asked_again_after_it_changes_or_the_step_is_repeated() ->
         hook.respond_with(200, &json!({ "decision": "allow" }));
         expect_page(&browser.open(&path).await?, 403, "You have left")?;
     }
+    fixture.base.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn first_factor_can_be_added_only_after_the_step() -> Result<()> {
+    let (fixture, hook) = start().await?;
+    fixture.woadctl("sign-in-rule set main strong --if true --action require-mfa")?;
+    let is_enrolment = |page| matches!(page, BrowserPage::Rendered { path, .. } if path == "/login/factor/new");
+    let (mut browser, path) = leave_for_step(&fixture, &hook).await?;
+    hook.respond_with(200, &json!({ "decision": "allow" }));
+    ensure!(is_enrolment(browser.open(&path).await?) && !has_session(&browser));
+
+    let (mut browser, _) = leave_for_step(&fixture, &hook).await?;
+    ensure!(!is_enrolment(browser.open("/login/factor/new").await?));
+    fixture.base.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn temporary_password_can_be_replaced_only_after_the_step() -> Result<()> {
+    let (fixture, hook) = start().await?;
+    let body = json!({ "password": fixture.mira.password, "temporary": true });
+    ensure!(fixture.admin_request("PUT", "/users/name:mira/password", &body).await?.status < 300);
+    let (mut browser, _) = leave_for_step(&fixture, &hook).await?;
+    ensure!(!browser.open("/login/password").await?.has_input("again"));
+
+    let (mut browser, path) = leave_for_step(&fixture, &hook).await?;
+    hook.respond_with(200, &json!({ "decision": "allow" }));
+    let form = browser.open(&path).await?.form("again")?;
+    let (password, requests) = (format!("{} renewed", fixture.mira.password), hook.requests().len());
+    browser.submit(&form.with("password", &password).with("again", &password)).await?;
+    ensure!(has_session(&browser) && hook.requests().len() == requests);
     fixture.base.cluster.finish().await
 }

@@ -40,9 +40,12 @@ async fn can_finish(access: &AccessFixture, credential: HeldCredential) -> Resul
         HeldCredential::Link(path) => (access.browser(), path),
         _ => bail!("no password can be chosen with this credential"),
     };
-    let form = browser.open(&path).await?.form("again")?;
     let password = format!("{PASSWORD} renewed");
-    browser.submit(&form.with("password", &password).with("again", &password)).await?;
+    // A pending sign-in does not offer the form until its hooks have admitted the user.
+    match browser.open(&path).await?.form("again") {
+        Ok(form) => browser.submit(&form.with("password", &password).with("again", &password)).await?,
+        Err(_) => browser.open("/login/check").await?,
+    };
     Ok(!browser.cookie("__Host-woad").is_empty())
 }
 

@@ -1,4 +1,4 @@
-//! The last step of a sign-in, once the user has nothing left to do: the realm's sign-in hooks and rules.
+//! The place of the realm's sign-in hooks and rules among the steps of a sign-in.
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
@@ -14,9 +14,27 @@ pub(super) fn to_method(subject: UserAuthentication<'_>) -> Result<AccessMethod,
     Ok(AccessMethod::from_amr(*first))
 }
 
-/// Returns `earlier` or, if there is no such action, the one that the realm's hooks and rules require. A rule's second
-/// factor comes before the hooks, which see only complete authentications. Its denial comes after them, because they
-/// may set an attribute that it reads.
+/// Returns the action that the realm's rules require.
+fn find_rule_action(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    subject: UserAuthentication<'_>,
+) -> Result<Option<AccessBlocker>, AbortError> {
+    let Some(decision) = sign_in_rule::check(read, realm, subject, None)? else { return Ok(None) };
+    Ok(Some(if decision.outcome != RuleOutcome::MfaRequired {
+        AccessBlocker::DeniedByRule
+    } else if factor::get(read, &realm.key, subject.user)?.is_empty() {
+        AccessBlocker::FactorMissing
+    } else {
+        AccessBlocker::FactorNotVerified
+    }))
+}
+
+/// Returns the next action: `earlier`, the one that the realm's rules require, or the question to its hooks.
+///
+/// The hooks come after every factor that the user has. They come before a new password or factor, so that whoever they
+/// deny cannot change the account's credentials, and before a rule's denial, because they may set an attribute that the
+/// rule reads.
 pub(crate) fn or_admission_step(
     earlier: Option<AccessBlocker>,
     read: &impl Read,
@@ -24,16 +42,13 @@ pub(crate) fn or_admission_step(
     subject: UserAuthentication<'_>,
     passed_hooks: &[String],
 ) -> Result<Option<AccessBlocker>, AbortError> {
-    if earlier.is_some() {
-        return Ok(earlier);
+    let action = if earlier.is_some() { earlier } else { find_rule_action(read, realm, subject)? };
+    let follows_hooks = matches!(
+        action,
+        None | Some(AccessBlocker::TemporaryPassword | AccessBlocker::FactorMissing | AccessBlocker::DeniedByRule)
+    );
+    if follows_hooks && hook::find_for_sign_in(read, realm, subject, to_method(subject)?, passed_hooks)?.is_some() {
+        return Ok(Some(AccessBlocker::HookPending));
     }
-    let outcome = sign_in_rule::check(read, realm, subject, None)?.map(|decision| decision.outcome);
-    Ok(if outcome == Some(RuleOutcome::MfaRequired) {
-        let has_factor = !factor::get(read, &realm.key, subject.user)?.is_empty();
-        Some(if has_factor { AccessBlocker::FactorNotVerified } else { AccessBlocker::FactorMissing })
-    } else if hook::find_for_sign_in(read, realm, subject, to_method(subject)?, passed_hooks)?.is_some() {
-        Some(AccessBlocker::HookPending)
-    } else {
-        outcome.map(|_| AccessBlocker::DeniedByRule)
-    })
+    Ok(action)
 }
