@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::{Result, ensure};
 use http::Method;
 use serde_json::{Value, json};
-use woad_tests::{PASSWORD, TokenSet};
+use woad_tests::{PASSWORD, TokenSet, WebhookServer};
 
 use crate::extension_fixture::{ExtensionFixture, SCOPE, expect_page, has_session, last_request};
 use crate::fixture::decode_claims;
@@ -64,6 +64,8 @@ async fn invalid_response_fails_closed_unless_the_hook_only_adds_data() -> Resul
         (200, json!({ "decision": "allow", "attributes": { "a": "b" } }), "attribute a"),
         (200, json!({ "decision": "redirect" }), "no redirect_url"),
         (200, json!({ "decision": "allow", "claims": { "a": "x".repeat(17_000) } }), "large"),
+        (200, json!({ "decision": "allow", "claims": { "a": "x".repeat(15_000) } }), "claims have 15008 bytes"),
+        (200, json!({ "decision": "allow", "claims": { "hook_claims": ["groups"] } }), "hook_claims"),
     ] {
         hook.respond_with(status, &body);
         request_token().await?.expect_status(503)?;
@@ -169,5 +171,88 @@ async fn token_of_a_decision_service_is_not_sent_to_a_new_endpoint() -> Result<(
         secret.display()
     ))?;
     fixture.assert_woadctl_fails("hook set main gate --endpoint https://other.example", "specify it again")?;
+    fixture.base.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn userinfo_and_introspection_repeat_the_claims_of_a_hook_without_asking_it() -> Result<()> {
+    let fixture = ExtensionFixture::new().await?;
+    fixture.woadctl("claim set main plan --client wiki --expression 'free'")?;
+    let hook = fixture.start_hook("billing", "--point token --client wiki", PROMPT).await?;
+    let claims = json!({ "plan": "gold", "notes": "x".repeat(3_000) });
+    hook.respond_with(200, &json!({ "decision": "allow", "claims": claims }));
+    let token = fixture.sign_in().await?.access_token;
+    hook.respond_with(500, &Value::Null);
+    let userinfo = fixture.endpoint().get_with_bearer("/userinfo", &token).await?.expect_status(200)?.json()?;
+    let introspection = fixture.endpoint().introspect(&fixture.todo_client, &token).await?.json()?;
+    for response in [userinfo, introspection] {
+        assert_eq!([&response["plan"], &response["notes"]], [&claims["plan"], &claims["notes"]]);
+        ensure!(response.get("hook_claims").is_none());
+    }
+    assert_eq!(hook.requests().len(), 1);
+    fixture.base.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn timeout_of_a_decision_service_includes_the_request_for_its_token() -> Result<()> {
+    let fixture = ExtensionFixture::new().await?;
+    let (address, delay) = (woad_tests::free_address()?, Duration::from_millis(1_100));
+    let issuer = WebhookServer::start(address, &fixture.external_ca, fixture.dir.path(), delay).await?;
+    issuer.respond_with(200, &json!({ "access_token": "t", "expires_in": 3600 }));
+    let secret = fixture.write_file("secret", "s3cret")?;
+    let credential = format!("--token-url https://{address}/ --client-id gate --secret-file {}", secret.display());
+    let service = fixture.start_hook("gate", &format!("--point sign-in --format authzen {credential}"), delay).await?;
+    service.respond_with(200, &json!({ "decision": true }));
+    let tested = fixture.admin_request("POST", "/hooks/gate/test", &json!({ "user": "mira" })).await?.json()?;
+    ensure!(tested["decision"] == "failed" && tested["message"].to_string().contains("in time"), "{tested}");
+    fixture.base.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn deletion_of_a_client_names_the_hooks_that_lose_it() -> Result<()> {
+    let fixture = ExtensionFixture::new().await?;
+    let _hook = fixture.start_hook("billing", "--point token --client wiki --client todo", PROMPT).await?;
+    fixture.assert_woadctl_fails("client delete main wiki", "removed from these hooks: billing")?;
+    let output = std::process::Command::new(woad_tests::find_program("woadctl")?)
+        .arg("--socket")
+        .arg(fixture.cluster.nodes[0].data_dir().join("woad.sock"))
+        .args(["client", "delete", "main", "wiki", "--yes"])
+        .output()?;
+    ensure!(output.status.success() && String::from_utf8_lossy(&output.stderr).contains("billing"), "{output:?}");
+    let events: Value =
+        serde_json::from_str(&fixture.woadctl("audit list --realm main --event client.delete -o json")?)?;
+    assert_eq!(events["events"][0]["event"]["changes"], json!({ "removed_from_hooks": ["billing"] }));
+    fixture.base.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn user_of_forward_authentication_sees_the_message_of_a_denial_but_no_forged_one() -> Result<()> {
+    const ORIGIN: &str = "https://app.example";
+    let fixture = ExtensionFixture::new().await?;
+    fixture
+        .woadctl(&format!("client create main --id app --name App --template proxy --forward-auth-origin {ORIGIN}"))?;
+    let hook = fixture.start_hook("billing", "--point token --client app", PROMPT).await?;
+    hook.respond_with(200, &json!({ "decision": "deny", "message": "Pay <now>" }));
+    let endpoint = fixture.endpoint();
+    let check = endpoint.request(Method::GET, "/forward-auth/nginx/app").header("accept", "text/html");
+    let check = check.header("x-original-url", format!("{ORIGIN}/")).header("x-original-method", "GET");
+    let check = endpoint.send(check).await?.expect_status(401)?;
+
+    let mut browser = fixture.browser();
+    let page = browser.open(check.header("location").trim_start_matches(&fixture.realm.issuer)).await?;
+    let page = browser.log_in(page, "mira", PASSWORD).await?;
+    let page = if page.consent_form().is_ok() { browser.approve_consent(page).await? } else { page };
+    let callback = endpoint.request(Method::GET, page.redirect_url()?.trim_start_matches(ORIGIN));
+    let verifier = check.header("set-cookie").split(';').next().unwrap_or_default();
+    let denied = endpoint.send(callback.header("cookie", verifier)).await?.expect_status(303)?;
+    ensure!(!denied.header("location").contains("Pay") && denied.header("set-cookie").is_empty());
+    expect_page(
+        &browser.open(denied.header("location").trim_start_matches(&fixture.realm.issuer)).await?,
+        403,
+        "Pay &#60;now&#62;",
+    )?;
+
+    let forged = browser.open("/forward-auth/error?reason=forbidden&message=Call-this-number").await?;
+    ensure!(forged.response()?.status == 403 && !forged.response()?.body.contains("Call-this-number"), "{forged:?}");
     fixture.base.cluster.finish().await
 }

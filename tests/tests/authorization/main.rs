@@ -6,6 +6,7 @@ mod client_access;
 mod client_credentials;
 mod config_as_code;
 mod custom_claims;
+mod denial_records;
 mod events;
 mod extension_fixture;
 mod external_step;

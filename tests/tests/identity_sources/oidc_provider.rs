@@ -320,3 +320,28 @@ async fn first_sign_in_through_a_provider_passes_the_hooks_and_rules() -> Result
     ensure!(!has_session(&browser) && page_contains(&page, "Closed"), "{page:?}");
     fixture.cluster.finish().await
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn too_many_attributes_from_registration_hooks_are_a_failure_and_leave_no_account() -> Result<()> {
+    let (ca, ca_file) = (woad_tests::TestCa::with_name("Hooks")?, tempfile::NamedTempFile::new()?);
+    std::fs::write(&ca_file, ca.pem())?;
+    let fixture = Fixture::with_outgoing(1, &format!("authorities = '{}'\n", ca_file.path().display())).await?;
+    let provider = MockProvider::start_as_source(&fixture, "op", "keycloak", &json!({})).await?;
+    let mut hooks = Vec::new();
+    // Each answer is valid, but a user can have only 100 attributes.
+    for number in 0..4 {
+        let (address, dir) = (woad_tests::free_address()?, tempfile::tempdir()?);
+        let hook = woad_tests::WebhookServer::start(address, &ca, dir.path(), std::time::Duration::ZERO).await?;
+        let names: Vec<String> = (0..26).map(|index| format!("a{number}_{index}")).collect();
+        let attributes: serde_json::Map<_, _> = names.iter().map(|name| (name.clone(), json!("x"))).collect();
+        hook.respond_with(200, &json!({ "decision": "allow", "attributes": attributes }));
+        let settings = json!({ "point": "registration", "url": format!("https://{address}/"), "attributes": names });
+        fixture.call("PUT", &format!("/hooks/desk{number}"), &settings).await?.expect_status(200)?;
+        hooks.push(hook);
+    }
+    let (_, page) = provider.log_in(&fixture, "op", &mira_claims()).await?;
+    ensure!(page.response()?.status == 503 && !fixture.woadctl("user list main")?.contains("mira"), "{page:?}");
+    fixture.woadctl("hook disable main desk0")?;
+    provider.sign_in(&fixture, "op", &mira_claims()).await?;
+    fixture.cluster.finish().await
+}

@@ -216,3 +216,32 @@ async fn home_organization_follows_the_provider_and_needs_its_scope() -> Result<
     }
     fixture.cluster.finish().await
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn class_from_a_provider_survives_a_token_exchange_and_its_refresh() -> Result<()> {
+    const EXCHANGE: &str = "urn:ietf:params:oauth:grant-type:token-exchange";
+    const CLASS: &str = "urn:example:card";
+    let (fixture, provider) = start_with_provider(&json!({})).await?;
+    let client =
+        json!({ "client_name": "Tool", "grant_types": [EXCHANGE, "refresh_token"], "scope": "openid offline_access" });
+    let body = json!({ "client_id": "tool", "client": client });
+    let tool = fixture.realm.create_client_from(fixture.admin(), &body).await?;
+    fixture.call("POST", "/exchange-policies", &json!({ "rule": "PERMIT" })).await?.expect_status(201)?;
+    fixture.woadctl(&format!("sign-in-rule set main card --client tool --action deny --if acr!='{CLASS}'"))?;
+
+    let tokens = provider.sign_in(&fixture, "op", &merge(&mira_claims(), &json!({ "acr": CLASS }))).await?;
+    let form = [
+        ("grant_type", EXCHANGE),
+        ("subject_token", &tokens.access_token),
+        ("subject_token_type", "urn:ietf:params:oauth:token-type:access_token"),
+        ("scope", "openid offline_access"),
+    ];
+    let exchanged = fixture.endpoint().post_as_client("/token", &tool, &form).await?.expect_status(200)?.json()?;
+    let form =
+        [("grant_type", "refresh_token"), ("refresh_token", exchanged["refresh_token"].as_str().unwrap_or_default())];
+    let refreshed = fixture.endpoint().post_as_client("/token", &tool, &form).await?.expect_status(200)?.json()?;
+    for response in [&exchanged, &refreshed] {
+        assert_eq!(decode_claims(response["access_token"].as_str().unwrap_or_default())?["acr"], CLASS);
+    }
+    fixture.cluster.finish().await
+}

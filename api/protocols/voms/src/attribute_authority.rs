@@ -13,6 +13,7 @@ use woad_connectors::{SourceRequestContext, has_queryable_source};
 use woad_grid_certificates::{CaTrustStore, ValidatedChain};
 use woad_http::{ClientCertError, ClientCertValidator, RequestContext, Services};
 use woad_identity::authentication::hook::{HookAnswers, HookQuery};
+use woad_identity::authentication::sign_in_rule::RuleDecision;
 use woad_identity::lifecycle::expiry::LifecycleSubject;
 use woad_identity::protocols::voms::{
     self, Fqan, FqanRequest, MemberListError, SignerCache, Vo, VomsAttributes, VomsDenial,
@@ -63,6 +64,8 @@ struct IssuancePlan {
 enum Authorization {
     Granted(Box<IssuancePlan>),
     HooksPending(Box<HookQuery>),
+    /// A sign-in rule of this realm denies the holder.
+    DeniedByRule(RealmId, Box<RuleDecision>),
 }
 
 /// Whether a server-only certificate is accepted from a client.
@@ -161,6 +164,10 @@ impl AttributeAuthority {
             match self.authorize(vo, client, &identity, &requested, hooks.answers()).await?? {
                 Authorization::Granted(plan) => break plan,
                 Authorization::HooksPending(query) => hooks.ask(&query).await?,
+                Authorization::DeniedByRule(realm, decision) => {
+                    self.services.record_rule_denial(&realm, &decision, None, client.context.client_ip());
+                    return Err(VomsDenial::DeniedByRule(decision).into());
+                }
             }
         };
         if let Dialect::Xml { base64, .. } = params.dialect
@@ -194,7 +201,8 @@ impl AttributeAuthority {
         let evaluate = |view: &View<'_>| self.evaluate(view, vo, identity, requested, answers);
         let decision = store.view(&request, Freshness::Issuing { grace }, evaluate).await.map_err(unavailable)?;
         // Without a quorum a source's response could not be stored, so the realm's grace covers the source too.
-        let is_within_grace = decision.value.is_ok() && !decision.age.is_zero();
+        let is_denied = matches!(decision.value, Err(_) | Ok(Authorization::DeniedByRule(..)));
+        let is_within_grace = !is_denied && !decision.age.is_zero();
         match realm_with_source {
             _ if is_within_grace => return Ok(decision.value),
             Some(realm) => self.refresh_holder(&realm, client, identity).await?,
@@ -243,6 +251,9 @@ impl AttributeAuthority {
         }
         let attributes = match resolved {
             Ok(attributes) => attributes,
+            Err(VomsDenial::DeniedByRule(decision)) => {
+                return Ok(Ok(Authorization::DeniedByRule(vo.realm_id().clone(), decision)));
+            }
             Err(denial) => return Ok(Err(denial.into())),
         };
         self.services.activity.record(&vo.key.0, LifecycleSubject::User(attributes.user_id));

@@ -63,18 +63,28 @@ impl<'a> SourceRequestContext<'a> {
         mode: WriteMode,
         mut steps: impl FnMut(&mut Tx<'_>, &StoredRecord<Realms>) -> Result<A, AbortError> + Send,
     ) -> Result<A, ConnectorError> {
+        self.try_transact(source, mode, |tx, realm| steps(tx, realm).map(Ok)).await
+    }
+
+    /// Works like [`Self::transact`], but writes nothing if the steps return an inner error.
+    pub(crate) async fn try_transact<A: Send>(
+        &self,
+        source: &SourceConfig,
+        mode: WriteMode,
+        mut steps: impl FnMut(&mut Tx<'_>, &StoredRecord<Realms>) -> Result<Result<A, ConnectorError>, AbortError> + Send,
+    ) -> Result<A, ConnectorError> {
         let committed = self.services.store.transact(&self.request, |tx| {
             let realm = match realm::get(tx, &source.realm)? {
                 Some(realm) if source.is_current(tx)? => realm,
-                _ => return Ok(TxDecision::NoWrite(None)),
+                _ => return Ok(TxDecision::NoWrite(Err(ConnectorError::SettingsChanged))),
             };
-            let result = Some(steps(tx, &realm)?);
-            Ok(if mode == WriteMode::Commit && tx.has_written() {
+            let result = steps(tx, &realm)?;
+            Ok(if mode == WriteMode::Commit && result.is_ok() && tx.has_written() {
                 TxDecision::Commit(result)
             } else {
                 TxDecision::NoWrite(result)
             })
         });
-        committed.await?.value.ok_or(ConnectorError::SettingsChanged)
+        committed.await?.value
     }
 }

@@ -3,6 +3,7 @@
 use raft_store_core::StoreError;
 use woad_http::services::RandomError;
 use woad_http::{PasswordPoolError, UnavailableError};
+use woad_identity::users::user::UpdateUserError;
 use woad_identity_sources::InvalidSettingError;
 use woad_outgoing::FetchError;
 
@@ -43,6 +44,9 @@ pub enum ConnectorError {
     /// The source's settings changed, or its realm was deleted, while it was being queried.
     #[error("the identity source's settings changed while it was being queried")]
     SettingsChanged,
+    /// A new user cannot have the attributes that a registration hook returned.
+    #[error("a hook's attributes cannot be stored: {0}")]
+    HookAttributes(UpdateUserError),
     /// The store failed.
     #[error(transparent)]
     Store(#[from] StoreError),

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use raft_store_core::{AbortError, PermissionDenial, StoreError, StoredRecord, Tx};
+use raft_store_core::{StoreError, StoredRecord, Tx};
 use woad_identity::UserId;
 use woad_identity::authentication::hook;
 use woad_identity::realms::realm::Realms;
@@ -118,15 +118,15 @@ impl SourceRequestContext<'_> {
         attributes: Option<&HookAttributes>,
     ) -> Result<UpsertOutcome, ConnectorError> {
         let run_upsert = || {
-            self.transact(source, WriteMode::Commit, |tx, realm| {
+            self.try_transact(source, WriteMode::Commit, |tx, realm| {
                 let outcome = upsert_user(tx, realm, source, update, &self.caller)?;
                 // The attributes may restrict the user, so the account must never exist without them.
                 if let (Some(id), Some(attributes)) = (outcome.user, attributes)
-                    && hook::store_attributes(tx, realm, id, attributes)?.into_inner().is_err()
+                    && let Err(error) = hook::store_attributes(tx, realm, id, attributes)?.into_inner()
                 {
-                    return Err(AbortError::denied(PermissionDenial::MissingPermission("storing a hook's attributes")));
+                    return Ok(Err(ConnectorError::HookAttributes(error)));
                 }
-                Ok(outcome)
+                Ok(Ok(outcome))
             })
         };
         let first = run_upsert().await?;

@@ -51,6 +51,7 @@ pub mod rate_limit;
 mod rate_limit_error;
 pub mod rejection_responder;
 mod route;
+mod rule_denial;
 mod security_headers;
 pub mod server;
 pub mod services;

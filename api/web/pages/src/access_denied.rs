@@ -9,7 +9,6 @@ use woad_identity::access::ClientAccessDenial;
 use woad_identity::authentication::csrf;
 use woad_identity::authentication::session::LiveSession;
 use woad_identity::authentication::sign_in_rule::RuleOutcome;
-use woad_identity::authentication::signin::SignInFailure;
 use woad_identity::clients::client;
 use woad_identity::lifecycle::group_request::GroupRequestState;
 
@@ -62,16 +61,9 @@ impl AccessDeniedPage {
                 .into_iter()
                 .filter(|_| denial.rule.is_none())
                 .partition(|group| requests.iter().any(|request| request.group_name == *group));
-        if denial.rule.is_some() {
-            let (services, ip) = (&page_request.services, page_request.call.context.client_ip());
-            services.metrics.extensions.record_rule_denial(realm.as_str());
-            services.rejections.record_sign_in(
-                realm,
-                Some(session.user().key.1),
-                SignInFailure::DeniedByRule,
-                Some(denial.client.key.1.clone()),
-                ip,
-            );
+        if let Some(decision) = &denial.rule {
+            let (client, ip) = (Some(denial.client.key.1.clone()), page_request.call.context.client_ip());
+            page_request.services.record_rule_denial(realm, decision, client, ip);
         }
         let rule = denial.rule.as_ref().filter(|rule| rule.outcome == RuleOutcome::Denied && !rule.message.is_empty());
         let contacts = denial.client.row.contacts.join(", ");

@@ -52,7 +52,7 @@ impl PageRenderer for DefaultPageRenderer {
         };
         let template = ErrorMessagePage {
             title: lang.text(&format!("{key}-title")),
-            text: error_message(lang, page),
+            text: page.message.clone().unwrap_or_else(|| error_message(lang, page)),
             detail,
             next: build_next_link(lang, page),
             reference: shorten_reference(&page.reference).to_owned(),
@@ -162,6 +162,7 @@ mod tests {
             retry_after: None,
             retry_url: None,
             application_url: None,
+            message: None,
             has_mail_server: false,
         };
         assert_eq!(error_message(Lang::En, &page), "Please wait a little and try again.");

@@ -1,6 +1,6 @@
 //! Limits on sign-in rules and hooks.
 
-use woad_identity::authentication::hook::{MAX_HOOK_CLIENTS, MAX_HOOKS, MAX_RESPONSE_BYTES};
+use woad_identity::authentication::hook::{MAX_CLAIM_BYTES, MAX_HOOK_CLIENTS, MAX_HOOKS, MAX_RESPONSE_BYTES};
 use woad_identity::authentication::sign_in_rule::{MAX_CLIENTS_WITH_RULES, MAX_MESSAGE_CHARS, MAX_RULES};
 use woad_outgoing::{ConnectionPool, RequestPurpose};
 
@@ -15,7 +15,8 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
         ("Hooks per realm", MAX_HOOKS.to_string(), "each has its own connections"),
         ("Clients of a token hook", MAX_HOOK_CLIENTS.to_string(), "they are changed in one transaction"),
         ("Timeout of a hook", format_duration(RequestPurpose::Hooks.timeout()), "a user or client is waiting"),
-        ("Size of a hook's response", format_bytes(MAX_RESPONSE_BYTES), "its claims must fit in a token"),
+        ("Size of a hook's response", format_bytes(MAX_RESPONSE_BYTES), "it is held in memory"),
+        ("Size of a hook's claims", format_bytes(MAX_CLAIM_BYTES), "they must fit in a token"),
         ("Connections to a hook, per node", ConnectionPool::MAX_CONNECTIONS.to_string(), "it may never respond"),
         (
             "Requests that wait for a hook, per node",

@@ -236,6 +236,11 @@ impl Caller {
         }
     }
 
+    /// The caller's access token, if they presented one.
+    pub(crate) fn access_token(&self) -> Option<&VerifiedToken> {
+        if let CallerCredential::Token(_, token) = &self.credential { Some(token) } else { None }
+    }
+
     /// The hash of the caller's session, if they presented one.
     pub(crate) const fn session_hash(&self) -> Option<&TokenHash> {
         match &self.credential {

@@ -57,6 +57,8 @@ mod escalation_test;
 #[cfg(test)]
 mod roles_test;
 #[cfg(test)]
+mod rule_author_test;
+#[cfg(test)]
 mod settings_test;
 #[cfg(test)]
 mod step_up_test;

@@ -20,7 +20,7 @@ use crate::users::user::{self, Attribute, Authority, Label};
 
 const ALICE: UserId = uid(1);
 const BEN: UserId = uid(2);
-const ADA: UserId = uid(3);
+pub(super) const ADA: UserId = uid(3);
 const ROBIN: UserId = uid(4);
 
 /// The permissions under test, with their row labels in the tables. Alice manages group 1 and therefore its subgroup 2
@@ -206,7 +206,7 @@ const ALL_SCOPES: &str = "openid profile scim:read scim:write registration:read 
 
 /// Ada is an administrator, Robin a reader, Pia a user administrator, Cleo a client administrator and Audrey an
 /// auditor.
-fn setup() -> TokenFixture {
+pub(super) fn setup() -> TokenFixture {
     let fixture = TokenFixture::with_default_realm(ALL_SCOPES);
     for (n, name) in [(2, "ben"), (3, "ada"), (4, "robin"), (5, "pia"), (6, "cleo"), (7, "audrey")] {
         fixture.add_user(n, name);

@@ -63,6 +63,8 @@ pub enum ContinuationKind {
     SamlLogouts,
     /// The encrypted cookie of an application that uses forward authentication.
     ForwardAuth,
+    /// The encrypted message of a hook that denied forward authentication, for the error page.
+    DenialMessage,
 }
 
 impl ContinuationKind {
@@ -85,6 +87,7 @@ impl ContinuationKind {
             Self::SamlRequest => b"saml request",
             Self::SamlLogouts => b"saml logouts",
             Self::ForwardAuth => b"forward auth",
+            Self::DenialMessage => b"denial message",
         }
     }
 }

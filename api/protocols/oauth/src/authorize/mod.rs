@@ -19,6 +19,7 @@ use raft_store_core::{AbortError, Freshness, Read, StoreError, StoredRecord, Tx,
 use woad_http::page::redirect_to_client;
 use woad_http::services::RandomError;
 use woad_http::{PageErrorKind, RawParametersCall, Services, cookie, render_error_page};
+use woad_identity::ClientId;
 use woad_identity::authentication::continuation::{self, ContinuationKind};
 use woad_identity::authentication::session;
 use woad_identity::clients::client::registration::document::{DocumentError, FetchedDocument};
@@ -67,8 +68,8 @@ pub(crate) enum EndpointError {
 enum NextStep {
     /// Redirect to the client with an authorization code.
     RedirectWithCode(RedirectUrl),
-    /// Redirect to the client with an error.
-    RedirectWithError(RedirectUrl, authorize::AuthorizeError),
+    /// Redirect to the client with an error. `client` is known once the request has been evaluated for a user.
+    RedirectWithError { url: RedirectUrl, error: authorize::AuthorizeError, client: Option<ClientId> },
     /// Redirect to one of our pages, with the request as a continuation.
     ContinueAt(String),
     /// No redirect: show an error page.
@@ -168,7 +169,7 @@ impl ResolvedRequest {
 /// Returns the next step for an evaluation that needs neither sign-in nor consent.
 fn next_step(evaluation: AuthorizeDecision) -> NextStep {
     match evaluation {
-        AuthorizeDecision::RedirectError { url, error } => NextStep::RedirectWithError(url, error),
+        AuthorizeDecision::RedirectError { url, error } => NextStep::RedirectWithError { url, error, client: None },
         AuthorizeDecision::ErrorPage(failure) => NextStep::ErrorPage(failure.into()),
         // Unreachable: the callers handle all of these except `Grant` themselves, and never receive `Grant`.
         AuthorizeDecision::Login(_)
@@ -253,6 +254,9 @@ fn evaluate(
             AuthorizeDecision::Consent(_) | AuthorizeDecision::ClientAccessDenied(_) => {
                 resolved.forward_to(tx, &realm, CONSENT_PATH)?
             }
+            AuthorizeDecision::RedirectError { url, error } => {
+                NextStep::RedirectWithError { url, error, client: ClientId::parse(resolved.request.client_id()).ok() }
+            }
             other => next_step(other),
         },
     };
@@ -300,7 +304,10 @@ fn reject(services: &Services, call: &RawParametersCall, error: authorize::Autho
 fn respond(services: &Services, call: &RawParametersCall, next: Result<NextStep, EndpointError>) -> Response {
     match next {
         Ok(NextStep::RedirectWithCode(url)) => redirect_to_client(services.page_renderer.as_ref(), &call.page, &url),
-        Ok(NextStep::RedirectWithError(url, error)) => {
+        Ok(NextStep::RedirectWithError { url, error, client }) => {
+            if let Some(decision) = error.find_rule_decision() {
+                services.record_rule_denial(&call.page.realm.key, decision, client, call.page.context.client_ip());
+            }
             tracing::info!(reason = %error, error = error.code(), "authorization request rejected");
             redirect_to_client(services.page_renderer.as_ref(), &call.page, &url)
         }

@@ -5,7 +5,7 @@ use http::StatusCode;
 use http::header::{LOCATION, SET_COOKIE};
 use raft_store_core::{Freshness, View};
 use url::form_urlencoded;
-use woad_connectors::hooks::HookClient;
+use woad_connectors::hooks::{HookClient, HookRejection};
 use woad_http::page::SessionlessCall;
 use woad_http::{PageCall, PageErrorKind, Services, cookie, render_error_page};
 use woad_identity::clients::client::is_forward_auth_origin;
@@ -23,11 +23,40 @@ pub(crate) const ERROR_PATH: &str = "/forward-auth/error";
 /// Maximum length of a query parameter in the log.
 const MAX_LOGGED_CHARS: usize = 200;
 
+/// The content of the error page for a failed sign-in.
+struct SignInError {
+    kind: PageErrorKind,
+    /// The encrypted message of the hook that denied the user.
+    message: Option<String>,
+}
+
+impl From<PageErrorKind> for SignInError {
+    fn from(kind: PageErrorKind) -> Self {
+        Self { kind, message: None }
+    }
+}
+
+impl SignInError {
+    async fn from_rejection(services: &Services, call: &PageCall, rejection: HookRejection) -> Self {
+        let message = match rejection {
+            HookRejection::Denied(message) => message,
+            HookRejection::BrowserRequired => String::new(),
+            HookRejection::Failed | HookRejection::Store(_) => return PageErrorKind::Unavailable.into(),
+        };
+        let Some(nonce) = services.random().ok().filter(|_| !message.is_empty()) else {
+            return PageErrorKind::Forbidden.into();
+        };
+        let encrypt = |view: &View<'_>| forward_auth::encrypt_denial_message(view, &call.realm.key, &message, nonce);
+        let encrypted = services.store.view(&call.context.store_request(), Freshness::Local, encrypt).await;
+        Self { kind: PageErrorKind::Forbidden, message: encrypted.ok().map(|encrypted| encrypted.value) }
+    }
+}
+
 /// Redeems the code, sets the application's cookie and returns to the page that the user had requested.
 pub(crate) async fn handle_callback(services: Services, SessionlessCall(call): SessionlessCall) -> Response {
     let signed_in = match redeem(&services, &call).await {
         Ok(signed_in) => signed_in,
-        Err(kind) => return redirect_to_error_page(&call, kind),
+        Err(error) => return redirect_to_error_page(&call, &error),
     };
     let target = &signed_in.target;
     record_activity(&services, &call.realm.key, &target.client, signed_in.user);
@@ -40,7 +69,7 @@ pub(crate) async fn handle_callback(services: Services, SessionlessCall(call): S
     response
 }
 
-async fn redeem(services: &Services, call: &PageCall) -> Result<CompletedSignIn, PageErrorKind> {
+async fn redeem(services: &Services, call: &PageCall) -> Result<CompletedSignIn, SignInError> {
     let Some(code) = call.query.get("code") else {
         let error = truncate_parameter(call, "error");
         let reason = truncate_parameter(call, "error_description");
@@ -51,11 +80,11 @@ async fn redeem(services: &Services, call: &PageCall) -> Result<CompletedSignIn,
             reason = reason.as_str(),
             "forward authentication received no code"
         );
-        return Err(match error.as_str() {
+        return Err(SignInError::from(match error.as_str() {
             "access_denied" => PageErrorKind::Forbidden,
             "server_error" | "temporarily_unavailable" => PageErrorKind::Unavailable,
             _ => PageErrorKind::BadRequest,
-        });
+        }));
     };
     let verifiers: Vec<&str> = cookie::APPLICATION_VERIFIER.list(&call.parts.headers).map(|(_, value)| value).collect();
     let nonce: [u8; 12] = services.random().map_err(|_| PageErrorKind::Unavailable)?;
@@ -73,9 +102,9 @@ async fn redeem(services: &Services, call: &PageCall) -> Result<CompletedSignIn,
         match outcome.value {
             Ok(signed_in) => return Ok(signed_in),
             Err(ForwardAuthDenial::Admission(IssueTokenError::HooksPending(query))) => {
-                hooks.ask(&query).await.map_err(|rejection| {
-                    rejection.into_denial().map_or(PageErrorKind::Unavailable, |_| PageErrorKind::Forbidden)
-                })?;
+                if let Err(rejection) = hooks.ask(&query).await {
+                    return Err(SignInError::from_rejection(services, call, rejection).await);
+                }
             }
             Err(denial) => break denial,
         }
@@ -85,7 +114,7 @@ async fn redeem(services: &Services, call: &PageCall) -> Result<CompletedSignIn,
     let (client, user) = parties.unzip();
     let client_id = client.as_ref().map(ClientId::as_str);
     tracing::info!(client_id, sub = user.map(tracing::field::display), reason = %denial, "forward authentication denied");
-    Err(if denial.needs_sign_in() { PageErrorKind::Stale } else { PageErrorKind::Forbidden })
+    Err(SignInError::from(if denial.needs_sign_in() { PageErrorKind::Stale } else { PageErrorKind::Forbidden }))
 }
 
 fn truncate_parameter(call: &PageCall, name: &'static str) -> String {
@@ -99,9 +128,10 @@ fn read_origin(call: &PageCall) -> Option<String> {
     Some(to_origin(host.as_bytes()))
 }
 
-fn redirect_to_error_page(call: &PageCall, kind: PageErrorKind) -> Response {
+fn redirect_to_error_page(call: &PageCall, error: &SignInError) -> Response {
     let mut query = form_urlencoded::Serializer::new(String::new());
-    query.append_pair("reason", kind.name()).append_pair("request", call.context.id.as_ref());
+    query.append_pair("reason", error.kind.name()).append_pair("request", call.context.id.as_ref());
+    query.extend_pairs(error.message.as_ref().map(|message| ("message", message)));
     if let Some(origin) = read_origin(call) {
         query.append_pair("origin", &origin);
     }
@@ -116,6 +146,12 @@ async fn find_application_url(services: &Services, call: &PageCall) -> Option<St
     is_registered.then(|| format!("{origin}/"))
 }
 
+async fn find_denial_message(services: &Services, call: &PageCall) -> Option<String> {
+    let text = call.query.get("message")?;
+    let decrypt = |view: &View<'_>| forward_auth::decrypt_denial_message(view, &call.realm.key, text);
+    services.store.view(&call.context.store_request(), Freshness::Local, decrypt).await.ok()?.value
+}
+
 /// Shows why a sign-in failed.
 pub(crate) async fn handle_error(services: Services, SessionlessCall(call): SessionlessCall) -> Response {
     let kind = [PageErrorKind::Forbidden, PageErrorKind::Unavailable, PageErrorKind::BadRequest]
@@ -127,7 +163,9 @@ pub(crate) async fn handle_error(services: Services, SessionlessCall(call): Sess
     tracing::info!(reason = page.kind.name(), callback_request_id = callback.as_str(), "sign-in at a proxy failed");
     page.retry_url = None;
     // The application would send a denied user straight back here. They get the link to their account instead.
-    if page.kind != PageErrorKind::Forbidden {
+    if page.kind == PageErrorKind::Forbidden {
+        page.message = find_denial_message(&services, &call).await;
+    } else {
         page.application_url = find_application_url(&services, &call).await;
     }
     render_error_page(services.page_renderer.as_ref(), &page)

@@ -247,7 +247,8 @@ pub(crate) fn map_issue_denial(denial: &IssueTokenError, client_id: &str) -> OAu
         IssueTokenError::UserNotFound
         | IssueTokenError::UserBlocked(_)
         | IssueTokenError::ClientAccessDenied(_)
-        | IssueTokenError::SecondFactorRequired => OAuthError::new(OAuthErrorCode::InvalidGrant, description),
+        | IssueTokenError::SecondFactorRequired
+        | IssueTokenError::SecondFactorRequiredByRule(_) => OAuthError::new(OAuthErrorCode::InvalidGrant, description),
         // Not `invalid_grant`, on which clients discard a refresh token that works again once the claim is fixed.
         IssueTokenError::CustomClaim(error) => {
             tracing::warn!(client_id, reason = %error, "no token issued");

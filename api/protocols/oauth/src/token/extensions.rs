@@ -3,8 +3,8 @@
 use axum::response::Response;
 use woad_connectors::hooks::{HookClient, HookRejection};
 use woad_http::{ClientCall, Services};
+use woad_identity::ClientId;
 use woad_identity::authentication::hook::HookQuery;
-use woad_identity::authentication::signin::SignInFailure;
 use woad_identity::clients::client::GrantType;
 use woad_identity::protocols::oauth::code::RedeemCodeError;
 use woad_identity::protocols::oauth::device::PollError;
@@ -70,15 +70,9 @@ pub(super) async fn handle_error(
             response => return response,
         };
     }
-    if let Some(IssueTokenError::ClientAccessDenied(denial)) = error.find_issue_error()
-        && let Some(rule) = &denial.rule
-    {
-        tracing::info!(client_id = call.credentials.client_id, reason = %denial, "no token issued");
-        services.metrics.extensions.record_rule_denial(call.realm.key.as_str());
-        if rule.user.is_some() {
-            let (client, ip) = (Some(denial.client.key.1.clone()), call.context.client_ip());
-            services.rejections.record_sign_in(&call.realm.key, rule.user, SignInFailure::DeniedByRule, client, ip);
-        }
+    if let Some(decision) = error.find_issue_error().and_then(IssueTokenError::find_rule_decision) {
+        let client = ClientId::parse(&call.credentials.client_id).ok();
+        services.record_rule_denial(&call.realm.key, decision, client, call.context.client_ip());
     }
     Err(error)
 }

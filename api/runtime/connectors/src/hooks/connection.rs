@@ -35,6 +35,9 @@ pub(super) enum HookCallError {
     /// The decision service's token endpoint returned no token.
     #[error("the token endpoint responded with the status {0} and without an access token")]
     NoToken(u16),
+    /// The request for a token and the evaluation together took longer than one request may.
+    #[error("the token endpoint and the decision service together did not respond in time")]
+    Timeout,
     /// This node sends no requests, or its random source failed.
     #[error("this node cannot send the request")]
     NotSent,
@@ -167,6 +170,21 @@ fn build_headers(
 /// # Errors
 /// See [`HookCallError`].
 pub(super) async fn call_hook(
+    services: &Services,
+    endpoint: &HookEndpoint,
+    query: &HookQuery,
+    step: Option<ExternalStep<'_>>,
+    now: Timestamp,
+) -> Result<HookVerdict, HookCallError> {
+    let verdict = request_verdict(services, endpoint, query, step, now);
+    if matches!(endpoint.credential, HookCredential::ClientCredentials { .. }) {
+        tokio::time::timeout(RequestPurpose::Hooks.timeout(), verdict).await.unwrap_or(Err(HookCallError::Timeout))
+    } else {
+        verdict.await
+    }
+}
+
+async fn request_verdict(
     services: &Services,
     endpoint: &HookEndpoint,
     query: &HookQuery,

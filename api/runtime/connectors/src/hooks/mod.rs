@@ -13,8 +13,9 @@ use woad_identity::UserId;
 use woad_identity::authentication::hook::{
     self, ExternalStep, HookAnswers, HookEndpoint, HookPoint, HookQuery, HookVerdict,
 };
-use woad_identity::authentication::signin::SignInFailure;
+use woad_identity::events::rejection::DenialSource;
 use woad_identity::realms::realm;
+use woad_identity::users::user::UpdateUserError;
 
 use connection::{HookCallError, call_hook};
 pub use trial::{HookTestResult, test_hook};
@@ -126,36 +127,43 @@ impl HookClient {
         });
         let (mut redirect, mut rejection) = (None, None);
         for (endpoint, step, verdict) in join_all(calls).await {
+            let hook = endpoint.name.as_str();
             match (verdict, step) {
                 (Some(HookVerdict::Allow(answer)), _) => self.answers.extend([answer]),
-                (Some(HookVerdict::Deny(message)), _) => return Err(self.reject(query, HookRejection::Denied(message))),
+                (Some(HookVerdict::Deny(message)), _) => {
+                    return Err(self.reject(query, hook, HookRejection::Denied(message)));
+                }
                 (Some(HookVerdict::Redirect), Some(step)) if !step.has_returned => {
                     let url = endpoint.build_step_url(step).ok_or(HookRejection::Failed)?;
-                    redirect.get_or_insert_with(|| StepRedirect { hook: endpoint.name.clone(), url });
+                    redirect.get_or_insert_with(|| StepRedirect { hook: hook.to_owned(), url });
                 }
                 // The browser has returned without completing the step.
-                (Some(HookVerdict::Redirect), Some(_)) => rejection = Some(HookRejection::Denied(String::new())),
-                (Some(HookVerdict::Redirect), None) => rejection = Some(HookRejection::BrowserRequired),
-                (None, _) => rejection = rejection.or(Some(HookRejection::Failed)),
+                (Some(HookVerdict::Redirect), Some(_)) => {
+                    rejection = Some((hook, HookRejection::Denied(String::new())))
+                }
+                (Some(HookVerdict::Redirect), None) => rejection = Some((hook, HookRejection::BrowserRequired)),
+                (None, _) => rejection = rejection.or(Some((hook, HookRejection::Failed))),
             }
         }
-        rejection.map_or(Ok(redirect), |rejection| Err(self.reject(query, rejection)))
+        rejection.map_or(Ok(redirect), |(hook, rejection)| Err(self.reject(query, hook, rejection)))
     }
 
     /// Records a failed sign-in for the audit log and the user's recent sign-ins.
-    fn reject(&self, query: &HookQuery, rejection: HookRejection) -> HookRejection {
-        let has_failed = matches!(rejection, HookRejection::Failed);
-        let failure = if has_failed { SignInFailure::HookFailed } else { SignInFailure::DeniedByHook };
-        if query.user.is_some() {
-            self.services.rejections.record_sign_in(
-                &query.realm,
-                query.user,
-                failure,
-                query.client().cloned(),
-                self.ip,
-            );
+    fn reject(&self, query: &HookQuery, hook: &str, rejection: HookRejection) -> HookRejection {
+        if let Some(user) = query.user {
+            let to_source =
+                if matches!(rejection, HookRejection::Failed) { DenialSource::FailedHook } else { DenialSource::Hook };
+            let (source, client) = (to_source(hook.to_owned()), query.client().cloned());
+            self.services.rejections.record_denial(&query.realm, user, source, client, self.ip);
         }
         rejection
+    }
+
+    /// Logs and records that the attributes in the answers cannot be stored, which is a failure of their hooks.
+    pub fn reject_attributes(&self, query: &HookQuery, error: &UpdateUserError) -> HookRejection {
+        let (hook, sub) = (self.answers.list_with_attributes().join(", "), query.user.map(tracing::field::display));
+        tracing::warn!(realm = %query.realm, hook, sub, reason = %error, "a hook's attributes cannot be stored");
+        self.reject(query, &hook, HookRejection::Failed)
     }
 
     /// Stores the attributes that the hooks have returned for a user.
@@ -168,10 +176,7 @@ impl HookClient {
             Some(realm) => hook::store_attributes(tx, &realm, user, &attributes),
             None => Ok(TxDecision::NoWrite(Ok(()))),
         });
-        stored.await?.value.map_err(|error| {
-            tracing::warn!(realm = %query.realm, sub = %user, reason = %error, "a hook's attributes cannot be stored");
-            self.reject(query, HookRejection::Failed)
-        })
+        stored.await?.value.map_err(|error| self.reject_attributes(query, &error))
     }
 }
 

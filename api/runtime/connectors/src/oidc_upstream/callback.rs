@@ -73,7 +73,10 @@ async fn upsert_after_hooks(
     }
     let attributes = hooks.answers().to_attributes();
     let if_no_account = if attributes.is_empty() { IfNoAccount::Create } else { IfNoAccount::CreateWith(&attributes) };
-    Ok(source_context.upsert_user(connector, user, Some(account), if_no_account, read_ms).await?.change)
+    match (source_context.upsert_user(connector, user, Some(account), if_no_account, read_ms).await, &query) {
+        (Err(ConnectorError::HookAttributes(error)), Some(query)) => Err(hooks.reject_attributes(query, &error).into()),
+        (upserted, _) => Ok(upserted?.change),
+    }
 }
 
 /// Stores the attributes that a provider returned for a user, unless the user only wants to link the upstream identity.

@@ -155,6 +155,8 @@ pub struct ErrorPage {
     pub retry_url: Option<String>,
     /// The verified URL of the application that the user came from.
     pub application_url: Option<String>,
+    /// The plain text that replaces the general description of the error, such as the message of a hook.
+    pub message: Option<String>,
     /// Whether the node can send email, so that the page may offer a new link.
     pub has_mail_server: bool,
 }
@@ -179,6 +181,7 @@ impl ErrorPage {
             has_mail_server: false,
             retry_url: None,
             application_url: None,
+            message: None,
         }
     }
 

@@ -68,7 +68,8 @@ pub(crate) fn denial_message(lang: Lang, error: &IssueTokenError, for_user: bool
         IssueTokenError::Scope(_) | IssueTokenError::MissingBinding(_) | IssueTokenError::HooksPending(_) => {
             return None;
         }
-        IssueTokenError::ClientAccessDenied(ClientAccessDenial { rule: Some(decision), .. }) => {
+        IssueTokenError::ClientAccessDenied(ClientAccessDenial { rule: Some(decision), .. })
+        | IssueTokenError::SecondFactorRequiredByRule(decision) => {
             return Some(describe_decision(lang, decision));
         }
         IssueTokenError::ClientSuspended => "policy-explain-suspended-application",

@@ -84,3 +84,17 @@ async fn signing_key_is_shown_once_and_only_administrators_edit() {
     let page = fixture.browser("ben").get("/access/hooks").await;
     assert!(page.text.contains("https://hr.example") && !page.text.contains("s3cret"));
 }
+
+#[tokio::test]
+async fn author_cannot_delete_the_rule_that_admits_them() {
+    let fixture = ConsoleFixture::new();
+    let browser = fixture.browser("ada");
+    let mut exception = rule_form("ada", "user.username == 'ada'", "1");
+    exception.retain(|(name, _)| *name != "effect");
+    exception.push(("effect", "allow"));
+    submit(&browser, RULES, &exception).await;
+    submit(&browser, RULES, &rule_form("closed", "true", "2")).await;
+    let delete = [("act", "delete"), ("name", "ada"), (woad_ui::form_fields::CONFIRMATION_FIELD, "ada")];
+    assert!(submit(&browser, RULES, &delete).await.text.contains("you could not sign in again"));
+    assert_eq!(list_rule_names(&fixture), ["ada", "closed"]);
+}

@@ -209,6 +209,9 @@ impl RuleListPage {
             SignInRuleError::InvalidField { field: "action", .. } => EFFECT,
             SignInRuleError::InvalidField { field: "message", .. } => MESSAGE,
             SignInRuleError::UserNotFound => return FormErrors::single(USER, lang.text("policy-choose-user")),
+            SignInRuleError::AuthorLockedOut(rule) => {
+                return FormErrors::single(CONDITION, lang.with("sign-in-rules-lock-out", "rule", rule.as_str()));
+            }
             _ => NAME,
         };
         FormErrors::single(field, lang.with("denied-because", "reason", error.to_string()))
@@ -242,32 +245,6 @@ impl RuleListPage {
         parts.extend(decisions.iter().map(describe));
         parts.extend(decisions.is_empty().then(|| PanelPart::Text(lang.text("sign-in-rules-none-applies"))));
         self.render(FormErrors::empty(), parts).await
-    }
-
-    /// Saves the form's rule, unless the realm's rules would then keep its author from signing in.
-    async fn save(&self, position: usize) -> Result<Response, PageError> {
-        let request = &self.request;
-        let draft = self.insert_submitted(self.rules.clone(), position);
-        let denies_author = request.read(|view| {
-            let Some(session) = request.page.session(view)?.filter(|_| self.client.is_none()) else { return Ok(false) };
-            let subject = UserAuthentication {
-                user: request.user_id(),
-                amr: session.amr(),
-                upstream_acr: session.upstream_acr(),
-            };
-            let trial = RuleTrial { subject, client: None, scopes: None, draft: Some(&draft) };
-            let decisions =
-                sign_in_rule::try_rules(view, &request.page.call.realm, &trial, &request.caller)?.unwrap_or_default();
-            Ok(decisions
-                .iter()
-                .any(|decision| matches!(decision.outcome, RuleOutcome::Denied | RuleOutcome::Failed(_))))
-        });
-        if denies_author.await? {
-            return self
-                .render(FormErrors::single(CONDITION, request.lang().text("sign-in-rules-lock-out")), Vec::new())
-                .await;
-        }
-        self.update(|rules| self.insert_submitted(rules, position)).await
     }
 
     /// Applies a change to the list as it is stored now, so that others' changes of other rules are kept.
@@ -311,7 +288,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             page.render(FormErrors::single(POSITION, lang.text("sign-in-rules-position-invalid")), Vec::new()).await
         }
         ("save", Ok(position)) if request.form().has(TRIAL_FIELD) => page.show_trial(position).await,
-        ("save", Ok(position)) => page.save(position).await,
+        ("save", Ok(position)) => page.update(|rules| page.insert_submitted(rules, position)).await,
         ("delete", _) if request.has_confirmed(name) => {
             page.update(|rules| rules.into_iter().filter(|rule| rule.name != name).collect()).await
         }

@@ -22,6 +22,10 @@ pub(super) struct RejectedAttempts {
     /// The ID of the user or client; empty if unknown.
     pub(super) subject: String,
     reason: String,
+    /// The name of the sign-in rule that stopped the user; empty if none did.
+    rule: String,
+    /// The name of the hook that stopped the user; empty if none did.
+    hook: String,
     pub(super) network: String,
     count: usize,
 }
@@ -56,13 +60,12 @@ impl RejectedAttempts {
         Ok(EventMessage { message, names })
     }
 
-    /// Returns the reason, if it was recorded, and the number of attempts.
+    /// Returns the reason and the rule or hook, if they were recorded, and the number of attempts.
     pub(super) fn detail(&self, lang: Lang) -> String {
         let throttled = (self.kind == RejectionKind::SignInDelayed.name()).then_some(SignInFailure::Throttled);
         let attempts = lang.format_count("audit-attempts", self.count);
-        match SignInFailure::from_name(&self.reason).or(throttled) {
-            Some(reason) => format!("{} · {attempts}", lang.text(failure_key(reason))),
-            None => attempts,
-        }
+        let reason = SignInFailure::from_name(&self.reason).or(throttled).map(|reason| lang.text(failure_key(reason)));
+        let parts = [reason.as_deref().unwrap_or_default(), &self.rule, &self.hook, &attempts];
+        parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" · ")
     }
 }

@@ -161,7 +161,7 @@ async fn handle_user_code_error(
             let continuation = create_continuation(page_request, entered).await?;
             return Ok(page::see_other(&aup::page_url(Some(&continuation))));
         }
-        UserCodeError::Denied(AuthorizeError::SecondFactorRequired) => {
+        UserCodeError::Denied(AuthorizeError::SecondFactorRequired(_)) => {
             return Ok(page::see_other(&factor::step_up_url(&create_continuation(page_request, entered).await?)));
         }
         UserCodeError::Denied(AuthorizeError::ClientAccessDenied(denial)) => {

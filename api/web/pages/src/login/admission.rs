@@ -1,4 +1,4 @@
-//! `/login/check`: the last step of a sign-in, which asks the realm's hooks or shows why a rule denies the user.
+//! `/login/check`: the step of a sign-in that asks the realm's hooks or shows why a rule denies the user.
 
 use axum::response::Response;
 use http::header::{REFRESH, SET_COOKIE};
@@ -8,23 +8,22 @@ use woad_connectors::hooks::{HookClient, HookRejection};
 use woad_http::metrics::SignInOutcome;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, UnavailableError, cookie};
-use woad_identity::RecordKey as _;
 use woad_identity::authentication::hook::{ExternalStep, HookQuery};
 use woad_identity::authentication::required_action::{self, AdmissionStep, PassHooksError};
 use woad_identity::authentication::sign_in_rule::{RuleDecision, RuleOutcome};
-use woad_identity::authentication::signin::SignInFailure;
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::realms::realm;
 use woad_identity::tokens::discovery::endpoint_url;
 
 use super::choose_password::finish;
 use super::pending_step::PendingStep;
-use super::{record_failure, required_action_path};
+use super::required_action_path;
 use crate::error::PageError;
 use crate::html::plain;
 use crate::message::{self, PageMessage};
 use crate::page;
 use crate::page_request::PageRequest;
+use crate::return_target::ReturnTarget;
 
 pub(super) const PATH: &str = "/login/check";
 
@@ -64,10 +63,8 @@ async fn deny_by_rule(
     step: &PendingAdmission,
     decision: &RuleDecision,
 ) -> Result<Response, PageError> {
-    let user = step.pending.user.id();
-    tracing::info!(sub = %user, reason = %decision, "sign-in denied");
-    page_request.services.metrics.extensions.record_rule_denial(page_request.call.realm.key.as_str());
-    record_failure(page_request, Some(user), SignInFailure::DeniedByRule, step.next.as_ref());
+    let (call, client) = (&page_request.call, step.next.as_ref().and_then(ReturnTarget::client_id));
+    page_request.services.record_rule_denial(&call.realm.key, decision, client, call.context.client_ip());
     discard(page_request, step).await?;
     let text = if decision.outcome == RuleOutcome::Denied { decision.message.as_str() } else { "" };
     render_denial(page_request, text, step.restart_url()).await
@@ -130,8 +127,7 @@ async fn ask_hooks(
         (Ok(()), None) => finish(page_request, &next, step.next.as_ref()).await,
         (Err(PassHooksError::InvalidSignIn(_)), _) => Err(page_request.fail(PageErrorKind::Stale)),
         (Err(PassHooksError::Attributes(error)), _) => {
-            tracing::warn!(sub = %step.pending.user.id(), reason = %error, "a hook's attributes cannot be stored");
-            Err(page_request.unavailable(UnavailableError::HOOK))
+            render_hook_rejection(page_request, hooks.reject_attributes(query, &error), step.restart_url()).await
         }
     }
 }

@@ -89,6 +89,10 @@ certificate-request-not-pem = Fügen Sie genau ein Zertifikat ein, von BEGIN CER
 certificate-request-known = Dieses Zertifikat ist bereits mit Ihrem Konto verknüpft oder beantragt.
 certificate-request-too-many = Sie haben zu viele offene Anträge. Ziehen Sie zuerst einen zurück.
 certificate-request-taken = Dieses Zertifikat kann nicht verknüpft werden, weil ein anderes Konto seinen Inhabernamen hat.
+certificate-request-similar = Dieses Zertifikat kann nicht verknüpft werden, weil ein anderes Konto einen Inhabernamen hat, der sich nur in der Groß- und Kleinschreibung unterscheidet.
+certificate-request-requested = Ein anderes Konto hat ein Zertifikat mit diesem Inhabernamen beantragt oder mit einem, der sich nur in der Groß- und Kleinschreibung unterscheidet.
+certificate-request-ca = Dies ist das Zertifikat eines Zertifikatsausstellers oder ein selbstsigniertes. Fügen Sie das Zertifikat ein, das für Sie oder Ihren Roboter ausgestellt wurde.
+certificate-request-proxy = Dies ist ein Proxy-Zertifikat. Fügen Sie das Zertifikat ein, aus dem der Proxy erstellt wurde.
 certificate-requests-title = Anträge auf Zertifikatsverknüpfung
 certificate-requests-none = Es gibt keine offenen Anträge.
 certificate-requests-no-proof = Ein Zertifikat ist öffentlich; ein Antrag beweist also nicht, dass der Benutzer den Schlüssel besitzt. Prüfen Sie das zuerst: Wer den Schlüssel hat, kann sich danach als dieser Benutzer anmelden und dessen VOMS-Attribute erhalten.
@@ -103,6 +107,6 @@ certificate-requests-count =
         [one] 1 Antrag auf Zertifikatsverknüpfung
        *[other] { $count } Anträge auf Zertifikatsverknüpfung
     }
-sign-in-rules-lock-out = Mit dieser Regel könnten Sie sich nicht mehr anmelden. Ändern Sie sie, oder stellen Sie eine Regel davor, die Sie zulässt.
+sign-in-rules-lock-out = Mit der Regel { $rule } könnten Sie sich nicht mehr anmelden. Ändern Sie sie, oder stellen Sie eine Regel davor, die Sie zulässt.
 proxy-delete = Gespeicherte Proxys löschen
 proxy-deleted = Die gespeicherten Proxys wurden gelöscht.

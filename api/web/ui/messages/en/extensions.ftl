@@ -89,6 +89,10 @@ certificate-request-not-pem = Paste exactly one certificate, from BEGIN CERTIFIC
 certificate-request-known = This certificate is already linked to your account, or requested.
 certificate-request-too-many = You have too many pending requests. Cancel one first.
 certificate-request-taken = This certificate cannot be linked, because another account has its subject.
+certificate-request-similar = This certificate cannot be linked, because another account has a subject that differs only in upper and lower case.
+certificate-request-requested = Another account has requested a certificate with this subject, or with one that differs only in upper and lower case.
+certificate-request-ca = This is the certificate of a certificate issuer, or a self-signed one. Paste the certificate that was issued to you or your robot.
+certificate-request-proxy = This is a proxy certificate. Paste the certificate from which the proxy was created.
 certificate-requests-title = Certificate link requests
 certificate-requests-none = No requests are pending.
 certificate-requests-no-proof = A certificate is public, so a request does not prove that the user holds its key. Check that first: the key’s holder can then sign in as this user and get their VOMS attributes.
@@ -103,6 +107,6 @@ certificate-requests-count =
         [one] 1 certificate link request
        *[other] { $count } certificate link requests
     }
-sign-in-rules-lock-out = With this rule, you could not sign in again. Change it, or add an earlier rule that allows you.
+sign-in-rules-lock-out = With the rule { $rule }, you could not sign in again. Change it, or add an earlier rule that allows you.
 proxy-delete = Delete the stored proxies
 proxy-deleted = The stored proxies were deleted.

@@ -89,6 +89,10 @@ certificate-request-not-pem = Collez un seul certificat, de BEGIN CERTIFICATE à
 certificate-request-known = Ce certificat est déjà associé à votre compte, ou déjà demandé.
 certificate-request-too-many = Vous avez trop de demandes en attente. Annulez-en une d’abord.
 certificate-request-taken = Ce certificat ne peut pas être associé, car un autre compte a le même sujet.
+certificate-request-similar = Ce certificat ne peut pas être associé, car un autre compte a un sujet qui ne diffère que par la casse.
+certificate-request-requested = Un autre compte a demandé un certificat ayant ce sujet, ou un sujet qui ne diffère que par la casse.
+certificate-request-ca = Ce certificat est celui d’un émetteur de certificats, ou il est autosigné. Collez le certificat délivré à vous-même ou à votre robot.
+certificate-request-proxy = Il s’agit d’un certificat proxy. Collez le certificat à partir duquel le proxy a été créé.
 certificate-requests-title = Demandes d’association de certificat
 certificate-requests-none = Aucune demande n’est en attente.
 certificate-requests-no-proof = Un certificat est public : une demande ne prouve donc pas que l’utilisateur en détient la clé. Vérifiez-le d’abord, car le détenteur de la clé pourra se connecter sous ce compte et obtenir ses attributs VOMS.
@@ -103,6 +107,6 @@ certificate-requests-count =
         [one] 1 demande d’association de certificat
        *[other] { $count } demandes d’association de certificat
     }
-sign-in-rules-lock-out = Avec cette règle, vous ne pourriez plus vous connecter. Modifiez-la, ou placez avant elle une règle qui vous autorise.
+sign-in-rules-lock-out = Avec la règle { $rule }, vous ne pourriez plus vous connecter. Modifiez-la, ou placez avant elle une règle qui vous autorise.
 proxy-delete = Supprimer les proxys enregistrés
 proxy-deleted = Les proxys enregistrés ont été supprimés.

@@ -89,6 +89,10 @@ certificate-request-not-pem = Incolli un solo certificato, da BEGIN CERTIFICATE 
 certificate-request-known = Questo certificato è già collegato al Suo account, oppure già richiesto.
 certificate-request-too-many = Ha troppe richieste in sospeso. Ne annulli prima una.
 certificate-request-taken = Questo certificato non può essere collegato, perché un altro account ha lo stesso soggetto.
+certificate-request-similar = Questo certificato non può essere collegato, perché un altro account ha un soggetto che differisce solo per maiuscole e minuscole.
+certificate-request-requested = Un altro account ha richiesto un certificato con questo soggetto, o con uno che differisce solo per maiuscole e minuscole.
+certificate-request-ca = Questo è il certificato di un emittente di certificati, oppure è autofirmato. Incolli il certificato rilasciato a lei o al suo robot.
+certificate-request-proxy = Questo è un certificato proxy. Incolli il certificato da cui è stato creato il proxy.
 certificate-requests-title = Richieste di collegamento di certificati
 certificate-requests-none = Non ci sono richieste in sospeso.
 certificate-requests-no-proof = Un certificato è pubblico, quindi una richiesta non prova che l’utente ne possieda la chiave. Lo verifichi prima: chi possiede la chiave potrà accedere come questo utente e ottenerne gli attributi VOMS.
@@ -103,6 +107,6 @@ certificate-requests-count =
         [one] 1 richiesta di collegamento di certificato
        *[other] { $count } richieste di collegamento di certificati
     }
-sign-in-rules-lock-out = Con questa regola non potrebbe più accedere. La modifichi, oppure aggiunga prima una regola che Le consenta l’accesso.
+sign-in-rules-lock-out = Con la regola { $rule } non potrebbe più accedere. La modifichi, oppure aggiunga prima una regola che Le consenta l’accesso.
 proxy-delete = Elimina i proxy salvati
 proxy-deleted = I proxy salvati sono stati eliminati.

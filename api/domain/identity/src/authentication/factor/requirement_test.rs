@@ -142,7 +142,7 @@ fn a_device_is_approved_only_by_a_session_with_the_factor() {
     let devices = DeviceFixture::new();
     require_factor_for_client(&devices.flow);
     let authorization = devices.request_codes("web");
-    let missing = UserCodeError::Denied(AuthorizeError::SecondFactorRequired);
+    let missing = UserCodeError::Denied(AuthorizeError::SecondFactorRequired(None));
     assert_eq!(devices.lookup(authorization.user_code).unwrap_err(), missing);
     assert_eq!(devices.approve(authorization.user_code, "openid"), Err(missing));
     sign_in_with_passkey(&devices.flow);

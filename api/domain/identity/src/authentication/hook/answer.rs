@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Map, Value};
 
+use super::record;
 use crate::ids::UserId;
 
 /// The consent of one hook, with the data that it adds.
@@ -63,6 +64,13 @@ impl HookAnswers {
     #[must_use]
     pub fn list_passed(&self, user: UserId) -> Vec<String> {
         self.0.iter().filter(|answer| answer.subject == user.to_string()).map(|answer| answer.hook.clone()).collect()
+    }
+
+    /// Lists the names of the hooks that have returned attributes.
+    #[must_use]
+    pub fn list_with_attributes(&self) -> Vec<&str> {
+        let answers = self.0.iter().filter(|answer| !answer.attributes.is_empty());
+        answers.map(|answer| record::parse_answer_key(&answer.hook)).collect()
     }
 
     /// Returns the attributes to set, or with `None` to remove.

@@ -25,6 +25,8 @@ use crate::users::user;
 
 /// Maximum size of a hook's response.
 pub const MAX_RESPONSE_BYTES: usize = 16 * 1024;
+/// Maximum size of the claims in a hook's response, as JSON. It leaves room for a token's own claims.
+pub const MAX_CLAIM_BYTES: usize = 3 * 1024;
 
 /// The way in which Woad authenticates to a hook.
 pub enum HookCredential {
@@ -232,6 +234,10 @@ impl HookEndpoint {
         // An audience's hook decides about another client's token, but does not shape it.
         let is_own = query.clients.first().is_none_or(|client| self.lists(client));
         claims.retain(|_, value| is_own && !value.is_null());
+        let bytes = json!(claims).to_string().len();
+        if bytes > MAX_CLAIM_BYTES {
+            return Err(invalid(format!("the claims have {bytes} bytes, but at most {MAX_CLAIM_BYTES} are allowed")));
+        }
         Ok(HookVerdict::Allow(HookAnswer { attributes, claims, ..self.admit(query) }))
     }
 }

@@ -14,7 +14,9 @@ mod settings;
 
 pub use answer::{HookAnswer, HookAnswers, HookVerdict, InvalidHookResponseError};
 pub use attributes::store_attributes;
-pub use endpoint::{ExternalStep, HookCredential, HookEndpoint, MAX_RESPONSE_BYTES, load_endpoints, prepare_test};
+pub use endpoint::{
+    ExternalStep, HookCredential, HookEndpoint, MAX_CLAIM_BYTES, MAX_RESPONSE_BYTES, load_endpoints, prepare_test,
+};
 pub use manage::{HookSecret, SavedHook, delete, find_secret_time_ms, list, list_for_token, set, set_disabled};
 pub(crate) use manage::{list_for_client, remove_client};
 pub(crate) use pending::find_for_token;

@@ -127,3 +127,8 @@ pub(super) fn get(read: &impl Read, realm: &RealmId, name: &str) -> Result<Optio
 pub(super) fn format_answer_key(name: &str, revision: raft_store_core::Revision) -> String {
     format!("{name}@{}", revision.0)
 }
+
+/// Returns the name of the hook in a key from [`format_answer_key`].
+pub(super) fn parse_answer_key(key: &str) -> &str {
+    key.rsplit_once('@').map_or(key, |(name, _)| name)
+}

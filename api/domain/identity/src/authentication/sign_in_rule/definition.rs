@@ -81,6 +81,8 @@ pub enum SignInRuleError {
     TooManyRules,
     #[error("at most {MAX_CLIENTS_WITH_RULES} clients can have their own sign-in rules")]
     TooManyClients,
+    #[error("the rule {0:?} would keep you from signing in: change it, or put a rule that allows you before it")]
+    AuthorLockedOut(String),
     #[error("sign-in rules are available once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
     UpgradeNotFinalised,
 }
@@ -94,6 +96,7 @@ impl ClassifiedError for SignInRuleError {
             Self::ClientNotFound => (ErrorClass::NotFound, "no-such-client"),
             Self::UserNotFound => (ErrorClass::NotFound, "no-such-user"),
             Self::TooManyRules | Self::TooManyClients => (ErrorClass::Unprocessable, "too-many-rules"),
+            Self::AuthorLockedOut(_) => (ErrorClass::Conflict, "locks-out-author"),
             Self::UpgradeNotFinalised => (ErrorClass::Conflict, "upgrade-not-finalised"),
         }
     }

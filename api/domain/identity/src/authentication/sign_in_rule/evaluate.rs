@@ -7,11 +7,11 @@ use super::definition::{self, RuleAction, RuleDefinition, SignInRuleError};
 use super::record::{self, StoredRule};
 use crate::RecordKey as _;
 use crate::access::{self, Caller, Permission};
-use crate::authentication::session::Amr;
+use crate::authentication::session::{self, Amr};
 use crate::clients::client::{self, Clients, registration};
-use crate::ids::ClientId;
+use crate::ids::{ClientId, RealmId};
 use crate::mutant::Mutant;
-use crate::realms::realm::Realms;
+use crate::realms::realm::{self, Realms};
 use crate::tokens::custom_claim::{CompiledExpression, EvaluationFailure, ExpressionContext, Variable};
 use crate::tokens::scope::{Scope, ScopeList};
 use crate::tokens::token::{ExpressionUser, UserAuthentication};
@@ -160,6 +160,30 @@ pub(crate) fn check_owners(
         }
     }
     Ok(None)
+}
+
+/// Returns the name of the rule that would deny the caller if these were the realm's rules, and the caller signed in
+/// again in the same way. Returns `None` for a caller who is not a user.
+pub(super) fn find_rule_denying_caller(
+    read: &impl Read,
+    realm: &RealmId,
+    rules: &[StoredRule],
+    caller: &Caller,
+) -> Result<Option<String>, AbortError> {
+    let (Some(user), Some(realm)) = (caller.user_id(), realm::get(read, realm)?) else { return Ok(None) };
+    let (amr, upstream_acr) = match (caller.session_hash(), caller.access_token()) {
+        (Some(hash), _) => session::validate(read, &realm.key, hash)?
+            .map(|session| (session.amr().to_vec(), session.upstream_acr().to_owned()))
+            .unwrap_or_default(),
+        (None, Some(token)) => (token.authentication().1, token.upstream_acr().to_owned()),
+        (None, None) => return Ok(None),
+    };
+    let subject = UserAuthentication { user, amr: &amr, upstream_acr: &upstream_acr };
+    let decision = evaluate_lists(read, &realm, subject, None, &[(None, rules.to_vec())])?.pop();
+    Ok(decision.and_then(|decision| match decision.outcome {
+        RuleOutcome::Allowed | RuleOutcome::MfaRequired | RuleOutcome::Failed(EvaluationFailure::UnknownLogin) => None,
+        RuleOutcome::Denied | RuleOutcome::Failed(_) => Some(decision.rule),
+    }))
 }
 
 /// Returns the decision of each list that has one for an existing user.

@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, Read, Table as _, Tx, TxDecision};
 use serde_json::json;
 
 use super::definition::{self, MAX_CLIENTS_WITH_RULES, RuleDefinition, SignInRuleError};
-use super::evaluate::reads_login;
+use super::evaluate::{find_rule_denying_caller, reads_login};
 use super::record::{self, RuleList, RuleLists, StoredRule};
 use crate::access::{self, Caller, Permission};
 use crate::clients::client::{self, Clients};
@@ -45,7 +45,8 @@ pub fn format_audit_object(client: Option<&ClientId>) -> String {
     client.map_or_else(|| "realm".to_owned(), |id| format!("client {id}"))
 }
 
-/// Replaces the rules of a client or, with `None`, of the realm. Returns them as they are saved.
+/// Replaces the rules of a client or, with `None`, of the realm. Returns them as they are saved. A user cannot
+/// save rules of the realm that would keep them from signing in.
 ///
 /// # Errors
 /// Inner error: see [`SignInRuleError`]; nothing is written then.
@@ -77,6 +78,13 @@ pub fn set(
     let saved = to_definitions(tx, realm, &rules)?;
     if rules == old {
         return Ok(TxDecision::NoWrite(Ok(saved)));
+    }
+    // An author whom the old rules already deny may repair them in several steps.
+    if client.is_none()
+        && let Some(rule) = find_rule_denying_caller(tx, realm, &rules, caller)?
+        && find_rule_denying_caller(tx, realm, &old, caller)?.is_none()
+    {
+        return fail(SignInRuleError::AuthorLockedOut(rule));
     }
     store(tx, realm, client, rules)?;
     let lines: Vec<String> =

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use parking_lot::Mutex;
 use raft_store_core::AuditChain;
 
+use super::denial_source::DenialSource;
 use super::kind::RejectionKind;
 use crate::authentication::signin::SignInFailure;
 use crate::ids::{ClientId, RealmId, UserId};
@@ -43,6 +44,15 @@ pub struct RejectionOrigin {
     pub reason: Option<SignInFailure>,
     /// The client that requested a known user's sign-in.
     pub client: Option<ClientId>,
+    /// The rule or hook that stopped a known user.
+    pub source: Option<DenialSource>,
+}
+
+impl RejectionOrigin {
+    /// Creates an origin that has no details of a sign-in.
+    pub(super) const fn new(kind: RejectionKind, subject: String, network: Option<IpAddr>) -> Self {
+        Self { kind, subject, network, reason: None, client: None, source: None }
+    }
 }
 
 /// The rejected attempts of one interval, as recorded in an audit event.
@@ -129,8 +139,7 @@ impl RejectionCounter {
         times: u64,
     ) {
         let subject = subject.chars().filter(|c| !c.is_control()).take(MAX_SUBJECT_CHARS).collect();
-        let origin = RejectionOrigin { kind, subject, network: ip.map(source_network), reason: None, client: None };
-        self.count(realm, origin, times);
+        self.count(realm, RejectionOrigin::new(kind, subject, ip.map(source_network)), times);
     }
 
     /// Counts a failed sign-in. If the user is known, it also appears among their recent sign-ins. A name that belongs
@@ -149,8 +158,23 @@ impl RejectionCounter {
             network: ip.map(source_network),
             reason: user.map(|_| reason),
             client: user.and(client),
+            source: None,
         };
         self.count(Some(realm), origin, 1);
+    }
+
+    /// Counts a sign-in or token request that a rule or hook has stopped, as a failed sign-in of its user.
+    pub fn record_denial(
+        &self,
+        realm: &RealmId,
+        user: UserId,
+        source: DenialSource,
+        client: Option<ClientId>,
+        ip: Option<IpAddr>,
+    ) {
+        let origin = RejectionOrigin::new(RejectionKind::SignIn, user.to_string(), ip.map(source_network));
+        let reason = Some(source.to_failure());
+        self.count(Some(realm), RejectionOrigin { reason, client, source: Some(source), ..origin }, 1);
     }
 
     /// Notes a rejected message from a SAML identity provider for the realm's administrators. This does not count an

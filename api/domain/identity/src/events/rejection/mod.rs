@@ -7,6 +7,7 @@
 //! last batch.
 
 mod counter;
+mod denial_source;
 mod kind;
 mod write;
 
@@ -15,5 +16,6 @@ pub use counter::{
     FlushKind, MAX_CHAINS, MAX_ORIGINS, MAX_SUBJECT_CHARS, ProcessRun, RejectionBatch, RejectionCounter,
     RejectionOrigin,
 };
+pub use denial_source::DenialSource;
 pub use kind::RejectionKind;
 pub use write::{RejectionBatches, write_batch};

@@ -81,7 +81,7 @@ fn without_erased(read: &impl Read, chain: &AuditChain, batch: &RejectionBatch) 
     for (origin, count) in &batch.by_origin {
         let origin = match (RealmId::parse(chain.name()), UserId::parse(&origin.subject)) {
             (Ok(realm), Ok(id)) if erasure::is_erased(read, &realm, id)? => {
-                RejectionOrigin { kind: origin.kind, subject: String::new(), network: None, reason: None, client: None }
+                RejectionOrigin::new(origin.kind, String::new(), None)
             }
             _ => origin.clone(),
         };
@@ -99,6 +99,9 @@ fn to_changes(run: &ProcessRun, batch: &RejectionBatch) -> Value {
             }
             if let Some(reason) = origin.reason {
                 fields.insert("reason".to_owned(), json!(reason.name()));
+            }
+            if let Some(source) = &origin.source {
+                source.add_to(fields);
             }
             if let Some(network) = origin.network {
                 fields.insert("network".to_owned(), json!(network));

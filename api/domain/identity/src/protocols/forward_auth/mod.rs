@@ -5,12 +5,14 @@
 
 mod check;
 mod cookie;
+mod denial_message;
 mod error;
 mod headers;
 mod sign_in;
 
 pub use check::{AdmittedRequest, check, find_cookie_user, preview_denial};
 pub use cookie::ProtectedOrigin;
+pub use denial_message::{decrypt_denial_message, encrypt_denial_message};
 pub use error::ForwardAuthDenial;
 pub use headers::{IDENTITY_HEADERS, is_identity_header_alias};
 pub use sign_in::{CompletedSignIn, authorization_url, find_code_parties, redeem_code};

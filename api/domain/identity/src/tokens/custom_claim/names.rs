@@ -8,7 +8,7 @@ use crate::tokens::token::AARC_CLAIMS;
 /// Claims by which Woad or a client library decides what a token is, whom it is for, or what it allows.
 const RESERVED: &str = "iss sub aud exp nbf iat jti azp client_id scope scp nonce auth_time acr amr sid kid events \
     at_hash c_hash s_hash cnf act may_act active token_type email_verified phone_number_verified sector proxy_groups \
-    roles_of realm_access resource_access authorization_details _claim_names _claim_sources";
+    roles_of realm_access resource_access authorization_details _claim_names _claim_sources hook_claims";
 
 /// Claims by which services other than the client grant access, besides [`AARC_CLAIMS`].
 const PROTECTED: [&str; 6] = ["groups", "roles", "attr", "eduperson_assurance", "schac_home_organization", "username"];
@@ -25,7 +25,7 @@ pub(super) enum RolesClaimPolicy {
     Keycloak,
 }
 
-/// Checks the name of a claim that a hook adds to the access token and the ID token.
+/// Checks the name of a claim that a hook adds to a token.
 pub(crate) fn validate_hook_claim(name: &str) -> Result<(), CustomClaimError> {
     validate(name, ClaimDestination::AccessToken as u32, RolesClaimPolicy::Protected)
 }

@@ -73,6 +73,7 @@ pub(crate) fn authorize_token(
             group_limit: requested.group_limit.cloned(),
             auth_time_ms: Some(grant.auth_time_ms).filter(|auth_time_ms| *auth_time_ms != 0),
             amr: grant.amr()?,
+            upstream_acr: grant.upstream_acr.clone(),
         })
     } else {
         let user = grant.user()?;

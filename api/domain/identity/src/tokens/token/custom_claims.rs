@@ -9,7 +9,7 @@ use super::profile::JwtProfile;
 use super::roles::TokenRoles;
 use super::scope_evaluation::current_user_scopes;
 use super::user_claims::{ROLES, TokenUser};
-use super::verify::VerifiedToken;
+use super::verify::{HOOK_CLAIMS, VerifiedToken};
 use crate::authentication::session::{Amr, LiveSession};
 use crate::clients::client::Clients;
 use crate::realms::realm::Realms;
@@ -181,6 +181,15 @@ impl CustomClaimValues {
         }
     }
 
+    /// Adds the claims that hooks returned to the access token and the ID token, and lists their names in the former.
+    pub(super) fn add_hook_claims_to_tokens(&mut self, claims: Map<String, Value>) {
+        if !claims.is_empty() {
+            let names = claims.keys().map(String::as_str).collect();
+            self.push(HOOK_CLAIMS, ClaimDestination::AccessToken as u32, Some(names), "");
+            self.add_hook_claims(claims, &[ClaimDestination::AccessToken, ClaimDestination::IdToken]);
+        }
+    }
+
     fn push(&mut self, name: &str, destinations: u32, value: Option<Value>, verified_email: &str) {
         // The verification of the user's own address must not appear to cover a computed one.
         if name == "email" {
@@ -190,7 +199,8 @@ impl CustomClaimValues {
         self.claims.push(ComputedClaim { name: name.to_owned(), destinations, value });
     }
 
-    /// Evaluates the claims for an issued token, with the user's current data.
+    /// Evaluates the claims for an issued token, with the user's current data. The claims of hooks keep the values
+    /// that they have in the token.
     pub(super) fn for_token(
         read: &impl Read,
         realm: &StoredRecord<Realms>,
@@ -199,12 +209,17 @@ impl CustomClaimValues {
         user: Option<&TokenUser>,
         token: &VerifiedToken,
     ) -> EvaluationResult {
-        if !may_have_claims(realm, client) {
-            return Ok(Ok(Self::default()));
+        let mut result = Ok(Self::default());
+        if may_have_claims(realm, client) {
+            let (_, amr) = token.authentication();
+            let acr = token.claims.other_claims.get("acr").and_then(Value::as_str);
+            let subject = user.map(|user| ClaimSubject { user, amr: &amr, acr, roles: None });
+            result = Self::evaluate(read, realm, client, scopes, subject)?;
         }
-        let (_, amr) = token.authentication();
-        let acr = token.claims.other_claims.get("acr").and_then(Value::as_str);
-        Self::evaluate(read, realm, client, scopes, user.map(|user| ClaimSubject { user, amr: &amr, acr, roles: None }))
+        if let Ok(values) = &mut result {
+            values.add_hook_claims(token.hook_claims(), &[ClaimDestination::Userinfo, ClaimDestination::Introspection]);
+        }
+        Ok(result)
     }
 
     /// Evaluates the claims for a signed-in user who has granted these scopes.

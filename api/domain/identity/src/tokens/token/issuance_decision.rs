@@ -20,7 +20,6 @@ use crate::ids::{ClientId, UserId};
 use crate::realms::realm::{Realm, Realms};
 use crate::restore::{self, IncarnationTag};
 use crate::tokens::audience::Audience;
-use crate::tokens::custom_claim::ClaimDestination;
 use crate::tokens::scope::{ClaimDestinations, ScopeList};
 use crate::tokens::sender_constraint::Confirmation;
 use crate::users::access_blocker::AccessMethod;
@@ -126,7 +125,7 @@ impl TokenSubject {
                 user: token_user,
                 auth_time_ms: subject.auth_time_ms,
                 amr: subject.amr.clone(),
-                upstream_acr: String::new(),
+                upstream_acr: subject.upstream_acr.clone(),
             },
             Self::Client => {
                 UserLogin { user: token_user, auth_time_ms: None, amr: Vec::new(), upstream_acr: String::new() }
@@ -398,9 +397,7 @@ fn apply_hooks(
     if let Some(query) = hook::find_for_token(read, realm, &facts, answers)? {
         return Ok(Err(query.into()));
     }
-    permit
-        .custom_claims
-        .add_hook_claims(answers.to_claims(), &[ClaimDestination::AccessToken, ClaimDestination::IdToken]);
+    permit.custom_claims.add_hook_claims_to_tokens(answers.to_claims());
     Ok(Ok(permit))
 }
 

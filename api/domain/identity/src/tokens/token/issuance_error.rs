@@ -2,6 +2,7 @@
 
 use crate::access;
 use crate::authentication::hook::HookQuery;
+use crate::authentication::sign_in_rule::RuleDecision;
 use crate::clients::client::GrantType;
 use crate::clients::client::registration::UnusableDocumentError;
 use crate::tokens::custom_claim::ClaimEvaluationError;
@@ -39,6 +40,9 @@ pub enum IssueTokenError {
     /// The client, an audience or a role requires a second factor, and the user gave the grant without one.
     #[error("this client, an audience or a role requires a second factor: sign in again with a browser")]
     SecondFactorRequired,
+    /// A sign-in rule requires a second factor, and the user gave the grant without one.
+    #[error("{0}: sign in again with a browser")]
+    SecondFactorRequiredByRule(Box<RuleDecision>),
     /// The client gets only sender-constrained tokens.
     #[error(transparent)]
     MissingBinding(#[from] MissingBindingError),
@@ -54,4 +58,16 @@ pub enum IssueTokenError {
     /// With so many scopes, audiences and groups the token would be too large to be used.
     #[error("the token would be too large: request fewer scopes or audiences, or mark groups as optional")]
     TooLarge,
+}
+
+impl IssueTokenError {
+    /// Returns the decision of the sign-in rule that caused this error, if one did.
+    #[must_use]
+    pub fn find_rule_decision(&self) -> Option<&RuleDecision> {
+        match self {
+            Self::ClientAccessDenied(denial) => denial.rule.as_deref(),
+            Self::SecondFactorRequiredByRule(decision) => Some(decision),
+            _ => None,
+        }
+    }
 }

@@ -113,7 +113,11 @@ pub fn preview_request(
         })
     });
     let (mut preview, permit) = build_preview(read, realm, request, audience, &subject)?;
-    if !with_second_factor && preview.error() == Some(&IssueTokenError::SecondFactorRequired) {
+    let lacks_second_factor = matches!(
+        preview.error(),
+        Some(IssueTokenError::SecondFactorRequired | IssueTokenError::SecondFactorRequiredByRule(_))
+    );
+    if lacks_second_factor && !with_second_factor {
         let with_second_factor = true;
         return preview_request(read, realm, request, audience, with_second_factor, caller);
     }

@@ -12,7 +12,7 @@ use crate::realms::realm::Realms;
 
 fn to_error(read: &impl Read, target: RuleTarget<'_>, decision: RuleDecision) -> Result<IssueTokenError, AbortError> {
     if decision.outcome == RuleOutcome::MfaRequired {
-        return Ok(IssueTokenError::SecondFactorRequired);
+        return Ok(IssueTokenError::SecondFactorRequiredByRule(Box::new(decision)));
     }
     let owner = decision.client.as_ref().map(|id| client::get(read, &target.client.key.0, id)).transpose()?.flatten();
     let client = Box::new(owner.unwrap_or_else(|| target.client.clone()));

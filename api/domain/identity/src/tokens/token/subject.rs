@@ -68,6 +68,8 @@ pub struct ExchangedSubject {
     pub auth_time_ms: Option<u64>,
     /// The authentication methods according to the subject token.
     pub amr: Vec<Amr>,
+    /// The authentication context class that an upstream provider asserted, according to the subject token.
+    pub upstream_acr: String,
 }
 
 impl TokenSubject {
@@ -79,7 +81,7 @@ impl TokenSubject {
             }
             Self::Exchanged(exchanged) => match exchanged.subject {
                 DelegatedSubject::User(user) => {
-                    Some(UserAuthentication { user, amr: &exchanged.amr, upstream_acr: "" })
+                    Some(UserAuthentication { user, amr: &exchanged.amr, upstream_acr: &exchanged.upstream_acr })
                 }
                 DelegatedSubject::Client(_) => None,
             },

@@ -11,7 +11,7 @@ use super::act::ACT;
 use super::group_limit::GroupLimit;
 use super::jti::Jti;
 use super::pairwise;
-use crate::authentication::session::Amr;
+use crate::authentication::session::{Acr, Amr};
 use crate::clients::client;
 use crate::ids::{ClientId, UserId};
 use crate::realms::realm::Realms;
@@ -19,9 +19,12 @@ use crate::tokens::keys::{KeyCache, MAX_TOKEN_BYTES, TokenVerificationError, par
 use crate::tokens::sender_constraint::Confirmation;
 
 const AUTH_TIME: &str = "auth_time";
+const ACR: &str = "acr";
 const AMR: &str = "amr";
+/// The claim that lists the names of the claims that hooks added. Userinfo and introspection repeat those claims.
+pub(super) const HOOK_CLAIMS: &str = "hook_claims";
 /// The claims that describe the user's login (RFC 9068 §2.2.1).
-pub(super) const AUTHENTICATION_CLAIMS: [&str; 3] = [AUTH_TIME, "acr", AMR];
+pub(super) const AUTHENTICATION_CLAIMS: [&str; 3] = [AUTH_TIME, ACR, AMR];
 
 /// A claim that is a string, or an array of strings.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
@@ -142,6 +145,19 @@ impl VerifiedToken {
             auth_time.map(|seconds| seconds.saturating_mul(1000)),
             methods.iter().filter_map(|name| Amr::from_name(name)).collect(),
         )
+    }
+
+    /// Returns the token's `acr` if an upstream provider asserted it, and otherwise an empty string.
+    pub(crate) fn upstream_acr(&self) -> &str {
+        let acr = self.claims.other_claims.get(ACR).and_then(Value::as_str);
+        acr.filter(|_| Acr::from_methods(&self.authentication().1).is_none()).unwrap_or_default()
+    }
+
+    /// Returns the claims that hooks added to the token.
+    pub(super) fn hook_claims(&self) -> Map<String, Value> {
+        let claims = &self.claims.other_claims;
+        let names = claims.get(HOOK_CLAIMS).and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str);
+        names.filter_map(|name| Some((name.to_owned(), claims.get(name)?.clone()))).collect()
     }
 }
 

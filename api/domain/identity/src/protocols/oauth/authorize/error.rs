@@ -6,6 +6,7 @@
 
 use super::response_target::RequestedTarget;
 use crate::access::ClientAccessDenial;
+use crate::authentication::sign_in_rule::RuleDecision;
 use crate::clients::client::RequestObjectError;
 use crate::clients::client::registration::document::DocumentError;
 use crate::ids::ClientId;
@@ -106,9 +107,10 @@ pub enum AuthorizeError {
     /// The user must sign the realm's acceptable use policy, but `prompt=none` allows no page for that.
     #[error("the acceptable use policy must be signed")]
     AupUnsigned,
-    /// The session lacks a second factor, but `prompt=none` allows no page that asks for it.
+    /// The session lacks a second factor, but `prompt=none` allows no page that asks for it. The value is the sign-in
+    /// rule that requires it, if one does.
     #[error("a second factor is required")]
-    SecondFactorRequired,
+    SecondFactorRequired(Option<Box<RuleDecision>>),
     /// The request requires an `acr` that the sign-in does not have.
     #[error("the sign-in does not meet the essential authentication context class")]
     UnmetAcr,
@@ -118,6 +120,17 @@ pub enum AuthorizeError {
 }
 
 impl AuthorizeError {
+    /// Returns the decision of the sign-in rule that caused this error, if one did.
+    #[must_use]
+    pub fn find_rule_decision(&self) -> Option<&RuleDecision> {
+        match self {
+            Self::ClientAccessDenied(ClientAccessDenial { rule, .. }) | Self::SecondFactorRequired(rule) => {
+                rule.as_deref()
+            }
+            _ => None,
+        }
+    }
+
     /// Returns the value of the `error` parameter.
     #[must_use]
     pub const fn code(&self) -> &'static str {
@@ -138,7 +151,7 @@ impl AuthorizeError {
             Self::AccessDenied | Self::ClientAccessDenied(_) => "access_denied",
             Self::LoginRequired | Self::DifferentUser | Self::UnknownAuthTime => "login_required",
             Self::ConsentRequired => "consent_required",
-            Self::AupUnsigned | Self::SecondFactorRequired => "interaction_required",
+            Self::AupUnsigned | Self::SecondFactorRequired(_) => "interaction_required",
             Self::UnmetAcr => "unmet_authentication_requirements",
         }
     }
@@ -159,7 +172,8 @@ impl From<IssueTokenError> for AuthorizeError {
             }
             IssueTokenError::UserNotFound | IssueTokenError::UserBlocked(_) => Self::AccessDenied,
             IssueTokenError::ClientAccessDenied(denial) => denial.into(),
-            IssueTokenError::SecondFactorRequired => Self::SecondFactorRequired,
+            IssueTokenError::SecondFactorRequired => Self::SecondFactorRequired(None),
+            IssueTokenError::SecondFactorRequiredByRule(decision) => Self::SecondFactorRequired(Some(decision)),
             IssueTokenError::TooLarge
             | IssueTokenError::CustomClaim(_)
             | IssueTokenError::HooksPending(_)

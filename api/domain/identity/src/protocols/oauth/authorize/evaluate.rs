@@ -204,7 +204,7 @@ pub(super) fn evaluate_with(
         Err(AuthorizeError::ClientAccessDenied(denial)) if !silent => {
             return Ok(AuthorizeDecision::ClientAccessDenied(denial));
         }
-        Err(AuthorizeError::SecondFactorRequired) if !silent => return Ok(AuthorizeDecision::SecondFactor),
+        Err(AuthorizeError::SecondFactorRequired(_)) if !silent => return Ok(AuthorizeDecision::SecondFactor),
         Err(AuthorizeError::AupUnsigned) if !silent => return Ok(AuthorizeDecision::SignAup),
         Err(error) => return Ok(target.build_error_response(error)),
     };
@@ -342,7 +342,7 @@ fn check_admission(
             || access::scopes_need_skipped_factor(session, &scopes)
             || needs_second_factor(read, realm, client, user, &audience, &session.record().trusted_device)?)
     {
-        return Ok(Err(AuthorizeError::SecondFactorRequired));
+        return Ok(Err(AuthorizeError::SecondFactorRequired(None)));
     }
     Ok(if request.accepts_acr(session.acr()) { Ok(()) } else { Err(AuthorizeError::UnmetAcr) })
 }

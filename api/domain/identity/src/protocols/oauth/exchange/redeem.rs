@@ -116,6 +116,7 @@ pub fn redeem(
             group_limit: subject.token.group_limit(),
             auth_time_ms,
             amr: amr.clone(),
+            upstream_acr: subject.token.upstream_acr().to_owned(),
         }),
         grant_type: GrantType::TokenExchange,
         scopes: Some(&scopes),
@@ -151,7 +152,7 @@ pub fn redeem(
         actors,
         sid: String::new(),
         claims: None,
-        upstream_acr: String::new(),
+        upstream_acr: subject.token.upstream_acr().to_owned(),
     };
     let refresh = refresh::create_family(tx, realm, client, presented.grant_id, record, presented.refresh_secret)?;
     Ok(TxDecision::Commit(build_outcome(Some(refresh))))
