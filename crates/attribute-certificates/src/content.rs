@@ -48,6 +48,12 @@ impl SerialNumber {
         *first = *first & 0x3f | 0x40;
         Self(bytes)
     }
+
+    /// Returns the number in decimal, as a proxy's subject has it.
+    #[must_use]
+    pub fn to_decimal(self) -> String {
+        u128::from_be_bytes(self.0).to_string()
+    }
 }
 
 impl std::fmt::Display for SerialNumber {

@@ -63,7 +63,7 @@ impl ProxyCertificate<'_> {
         let not_after = self.not_after.min(issuer.validity().not_after.timestamp());
         let encode_time = |timestamp| certificate_time(timestamp).ok_or(ProxyCertificateError::TimeOutOfRange);
         // Other software writes the serial number in decimal here.
-        let number = u128::from_be_bytes(self.serial.0).to_string();
+        let number = self.serial.to_decimal();
         let subject = X500Name::from_der(issuer.subject().as_raw())?.with_common_name(&number);
         let algorithm = algorithm.identifier();
         let info = sequence(&[

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result, ensure};
 use http::Method;
-use serde_json::json;
+use serde_json::{Value, json};
 use tempfile::TempDir;
 use woad_tests::{Browser, BrowserPage, PASSWORD, TestUser, tools};
 
@@ -13,6 +13,7 @@ use crate::fixture::{Fixture, page_contains};
 use crate::mock_oidc_provider::{MockProvider, RecordedRequest, SECRET};
 
 const SUBJECT: &str = "CN=Alice Example 7Xk2,O=lab.example,DC=rcauth-clients,DC=test";
+const TRUSTED: &str = "-CA trusted.pem -CAkey trusted.key";
 const SCOPE: &str = "openid proxy:generate";
 const EXTENSIONS: &str = "basicConstraints=critical,CA:FALSE\nkeyUsage=critical,digitalSignature,keyEncipherment\nextendedKeyUsage=clientAuth\n";
 
@@ -43,6 +44,26 @@ fn create_cas() -> Result<TempDir> {
     Ok(dir)
 }
 
+/// Starts a node that trusts the CAs that are installed in this directory.
+async fn start_node(dir: &Path) -> Result<Fixture> {
+    let section = format!("[certificates]\nauthorities = '{}'\n", dir.join("certificates").display());
+    let fixture = Fixture::with_outgoing(1, &section).await?;
+    fixture.cluster.register_secret(SECRET);
+    Ok(fixture)
+}
+
+/// Starts a node with an online CA that has these settings, and signs Alice in.
+async fn start_signed_in(dir: &Path, settings: &Value) -> Result<(Fixture, MockProvider, Browser)> {
+    let fixture = start_node(dir).await?;
+    let ca = MockProvider::start_as_source(&fixture, "rcauth", "rcauth", settings).await?;
+    fixture.update_realm_settings(&json!({ "proxy_certificate_seconds": 3600 })).await?;
+    TestUser::create(fixture.admin(), &fixture.realm, "alice").await?;
+    let mut browser = fixture.browser();
+    let page = browser.open("/account/certificates").await?;
+    browser.log_in(page, "alice", PASSWORD).await?;
+    Ok((fixture, ca, browser))
+}
+
 /// Handles `getcert`: checks the credentials and the request's signature, and signs it with these options.
 fn sign_request(dir: &Path, request: &RecordedRequest, options: &str) -> Result<String> {
     let field = |name: &str| request.parameters.get(name).with_context(|| format!("no {name}"));
@@ -57,11 +78,12 @@ fn sign_request(dir: &Path, request: &RecordedRequest, options: &str) -> Result<
     )
 }
 
-/// Follows the link on the certificates page, with a CA that signs with these options.
+/// Follows the link on the certificates page, with a CA that announces this subject and signs with these options.
 async fn obtain_certificate(
     ca: &MockProvider,
     dir: &Path,
     browser: &mut Browser,
+    subject: &str,
     options: &'static str,
 ) -> Result<BrowserPage> {
     let dir = dir.to_owned();
@@ -71,18 +93,14 @@ async fn obtain_certificate(
     ca.state().handlers.insert("/getcert".to_owned(), Box::new(handler));
     let redirect = browser.open("/rcauth/getcert").await?;
     ensure!(redirect.parameter("scope").contains("edu.uiuc.ncsa.myproxy.getcert"), "{redirect:?}");
-    browser.open(&ca.callback_url(&redirect, &json!({ "sub": "alice@lab.example", "cert_subject_dn": SUBJECT }))?).await
+    ensure!(!format!("{redirect:?}").contains("idphint"), "no hint is configured: {redirect:?}");
+    browser.open(&ca.callback_url(&redirect, &json!({ "sub": "alice@lab.example", "cert_subject_dn": subject }))?).await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn certificate_from_an_online_ca_is_verified_linked_and_used_for_proxies() -> Result<()> {
     let dir = create_cas()?;
-    let fixture = Fixture::with_outgoing(
-        1,
-        &format!("[certificates]\nauthorities = '{}'\n", dir.path().join("certificates").display()),
-    )
-    .await?;
-    fixture.cluster.register_secret(SECRET);
+    let fixture = start_node(dir.path()).await?;
     let ca = MockProvider::start_as_source(&fixture, "rcauth", "rcauth", &json!({})).await?;
     let alice = TestUser::create(fixture.admin(), &fixture.realm, "alice").await?;
     let mut browser = fixture.browser();
@@ -100,13 +118,13 @@ async fn certificate_from_an_online_ca_is_verified_linked_and_used_for_proxies()
         "-CA trusted.pem -CAkey trusted.key -force_pubkey other.pub",
         "-CA missing.pem",
     ] {
-        let page = obtain_certificate(&ca, dir.path(), &mut browser, options).await?;
+        let page = obtain_certificate(&ca, dir.path(), &mut browser, SUBJECT, options).await?;
         ensure!(page_contains(&page, "No certificate was linked"), "{options}: {page:?}");
     }
     ensure!(fixture.get_user("alice").await?["certificates"] == json!([]));
     // The second certificate replaces the first.
     for _ in 0..2 {
-        let page = obtain_certificate(&ca, dir.path(), &mut browser, "-CA trusted.pem -CAkey trusted.key").await?;
+        let page = obtain_certificate(&ca, dir.path(), &mut browser, SUBJECT, TRUSTED).await?;
         ensure!(
             page_contains(&page, "The certificate is linked") && page_contains(&page, "Proxy stored until"),
             "{page:?}"
@@ -125,5 +143,31 @@ async fn certificate_from_an_online_ca_is_verified_linked_and_used_for_proxies()
     ensure!(proxy["identity"] == SUBJECT, "{}", proxy["identity"]);
     fs::write(dir.path().join("proxy"), proxy["certificate_chain"].as_str().context("no chain")?)?;
     run_openssl(dir.path(), "verify -allow_proxy_certs -CAfile trusted.pem -untrusted proxy proxy")?;
+    fixture.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn certificate_must_have_the_subject_in_the_id_token_in_either_notation() -> Result<()> {
+    let dir = create_cas()?;
+    let (fixture, ca, mut browser) = start_signed_in(dir.path(), &json!({})).await?;
+    let slash_form = "/DC=test/DC=rcauth-clients/O=lab.example/CN=Alice Example 7Xk2";
+    for subject in [SUBJECT, slash_form] {
+        let options = "-CA trusted.pem -CAkey trusted.key -subj /DC=test/CN=Bob";
+        let page = obtain_certificate(&ca, dir.path(), &mut browser, subject, options).await?;
+        ensure!(page_contains(&page, "No certificate was linked"), "{subject}: {page:?}");
+    }
+    ensure!(fixture.cluster.nodes[0].log().contains("subject is CN=Bob,DC=test, but the ID token's"));
+    ensure!(fixture.get_user("alice").await?["certificates"] == json!([]));
+    obtain_certificate(&ca, dir.path(), &mut browser, slash_form, TRUSTED).await?;
+    ensure!(fixture.get_user("alice").await?["certificates"][0]["subject"] == SUBJECT);
+    fixture.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn configured_idp_hint_is_sent_to_the_online_ca() -> Result<()> {
+    let (dir, hint) = (create_cas()?, "https://idp.lab.example/saml?a=1&b=2");
+    let (fixture, _ca, mut browser) = start_signed_in(dir.path(), &json!({ "idp_hint": hint })).await?;
+    let redirect = browser.open("/rcauth/getcert").await?;
+    ensure!(redirect.parameter("idphint") == hint, "{redirect:?}");
     fixture.cluster.finish().await
 }

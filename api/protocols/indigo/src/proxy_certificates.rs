@@ -155,11 +155,10 @@ async fn handle_generate(call: IamCall) -> Result<Json<GenerateProxyResponse>, I
         Ok(stored_proxy::unseal_for_client(view, call.realm_id(), &client, issuer.as_ref(), &call.caller)?)
     });
     let (stored, proxy) = issue_from_first_valid(&call, candidates.await?, Duration::from_secs(lifetime)).await?;
-    // A proxy's subject starts with its serial number.
-    let serial = proxy.names.subject.as_str().split(',').next().unwrap_or_default().trim_start_matches("CN=");
+    let serial = proxy.serial.to_decimal();
     let recorded = call.transact(|tx| {
         let (realm, client) = (call.load_realm(tx)?, authenticate_client(tx, &call, &presented)??);
-        Ok(stored_proxy::record_issue(tx, &realm, &client, (&stored, serial), &call.caller)?
+        Ok(stored_proxy::record_issue(tx, &realm, &client, (&stored, &serial), &call.caller)?
             .into_inner()
             .map_err(map_stored_error)?)
     });

@@ -98,6 +98,8 @@ settings! {
     ALGORITHMS "algorithms" OPENID Words, "RS256 ES256";
     /// The redirect URI: the source's own, INDIGO IAM's with or without the iss parameter, or that for an online CA.
     CALLBACK "callback" OAUTH Choice(&["own", "indigo", "indigo-without-iss", "rcauth"]), "own";
+    /// The entity ID of the identity provider at which an online CA or another proxy signs users in, sent as idphint.
+    IDP_HINT "idp_hint" OPENID Text, "";
     /// Whether the provider sends its authorization response as a form post.
     FORM_POST "form_post" OPENID Switch, "false";
     /// The authorization endpoint; if empty, all endpoints are discovered.

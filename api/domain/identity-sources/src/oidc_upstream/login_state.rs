@@ -260,6 +260,8 @@ impl UpstreamLoginState {
         if source.kind == SourceKind::Oidc {
             query.append_pair("nonce", &self.nonce());
             query.extend_pairs(source.is_on(source_setting::FORM_POST).then_some(("response_mode", "form_post")));
+            let idp_hint = source.text(source_setting::IDP_HINT);
+            query.extend_pairs((!idp_hint.is_empty()).then_some(("idphint", idp_hint)));
             query.extend_pairs(to_parameters(&self.requirements, source, metadata));
         }
         let endpoint = &metadata.authorization_endpoint;

@@ -3,6 +3,7 @@
 use http::StatusCode;
 use url::form_urlencoded::Serializer;
 use woad_http::PendingCertificateKey;
+use woad_identity::users::user::DistinguishedName;
 use woad_identity_sources::oidc_upstream::{CallbackParams, UpstreamLoginState};
 use woad_identity_sources::source_setting;
 use zeroize::Zeroizing;
@@ -16,7 +17,7 @@ const CERTIFICATE_SECONDS: &str = "259200";
 
 impl SourceConnector {
     /// Redeems the code of a callback that has been [checked](UpstreamLoginState::validate_callback), and requests a
-    /// certificate for the key. Returns it in PEM, unverified.
+    /// certificate for the key. Returns it in PEM, unverified, and the subject that it must have.
     ///
     /// # Errors
     /// When the CA fails, or its ID token is invalid or names no subject.
@@ -27,13 +28,14 @@ impl SourceConnector {
         redirect_uri: &str,
         key: &PendingCertificateKey,
         now_secs: u64,
-    ) -> Result<String, UpstreamLoginError> {
+    ) -> Result<(String, DistinguishedName), UpstreamLoginError> {
         let (source, metadata) = (self.source(), self.metadata().await?);
         params.require_issuer(&metadata)?;
         let (identity, access_token) = self.exchange_code(&metadata, login_state, code, redirect_uri, now_secs).await?;
-        let csr = identity.claims.get("cert_subject_dn").and_then(|subject| key.create_csr(subject.as_str()?));
-        let csr =
-            csr.ok_or_else(|| ConnectorError::BadResponse("the ID token has no valid cert_subject_dn".to_owned()))?;
+        let invalid_subject = || ConnectorError::BadResponse("the ID token has no valid cert_subject_dn".to_owned());
+        let claim = identity.claims.get("cert_subject_dn").and_then(|claim| claim.as_str());
+        let subject = DistinguishedName::parse_lenient(claim.unwrap_or_default()).map_err(|_| invalid_subject())?;
+        let csr = key.create_csr(&subject).ok_or_else(invalid_subject)?;
         let csr: String = csr.lines().filter(|line| !line.starts_with("-----")).collect();
         let fields = [
             ("client_id", source.text(source_setting::CLIENT_ID)),
@@ -50,6 +52,6 @@ impl SourceConnector {
         if response.status != StatusCode::OK {
             return Err(ConnectorError::BadResponse(format!("{url} responded with {}", response.status)).into());
         }
-        Ok(String::from_utf8_lossy(&response.body).into_owned())
+        Ok((String::from_utf8_lossy(&response.body).into_owned(), subject))
     }
 }

@@ -7,7 +7,7 @@ use rustls::pki_types::{CertificateDer, UnixTime};
 use tokio::sync::Semaphore;
 use woad_attribute_certificates::{InvalidCredentialError, ProxyCredential, SerialNumber, SigningKey, X500Name};
 use woad_grid_certificates::ValidatedChain;
-use woad_identity::users::user::CertificateIdentity;
+use woad_identity::users::user::{CertificateIdentity, DistinguishedName};
 use zeroize::Zeroizing;
 
 use super::{ClientCertError, ClientCertValidator};
@@ -35,6 +35,14 @@ pub enum ProxyError {
     /// The credential cannot sign a valid proxy.
     #[error("the key does not belong to the first certificate, or the proxy is limited or may not be delegated")]
     NotDelegable,
+    /// An online CA issued a certificate for another subject than it had announced.
+    #[error("the certificate's subject is {}, but the ID token's cert_subject_dn is {}", .issued.as_str(), .expected.as_str())]
+    WrongSubject {
+        /// The certificate's subject.
+        issued: DistinguishedName,
+        /// The subject in the ID token.
+        expected: DistinguishedName,
+    },
     /// The node is busy generating keys, or its random source failed.
     #[error("the server cannot generate a key now")]
     Unavailable,
@@ -54,20 +62,30 @@ pub struct VerifiedProxy {
 pub struct IssuedProxy {
     /// The subject and issuer of the proxy itself.
     pub names: CertificateIdentity,
+    /// The proxy's serial number.
+    pub serial: SerialNumber,
     /// The proxy file, with the private key.
     pub pem: Zeroizing<String>,
     /// The proxy's expiry.
     pub expires: Timestamp,
 }
 
+/// A proxy that has just been signed, without its key.
+struct SignedProxy {
+    /// The proxy, followed by the certificates that issued it.
+    chain: Vec<CertificateDer<'static>>,
+    serial: SerialNumber,
+    expires: Timestamp,
+}
+
 /// A new private key, for which an online CA issues a certificate.
 pub struct PendingCertificateKey(SigningKey);
 
 impl PendingCertificateKey {
-    /// Creates a certificate signing request in PEM, or returns `None` if the subject is not a distinguished name.
+    /// Creates a certificate signing request in PEM, or returns `None` if the subject cannot be encoded.
     #[must_use]
-    pub fn create_csr(&self, subject: &str) -> Option<String> {
-        self.0.create_csr(&X500Name::parse(subject).ok()?, "").ok()
+    pub fn create_csr(&self, subject: &DistinguishedName) -> Option<String> {
+        self.0.create_csr(&X500Name::parse(subject.as_str()).ok()?, "").ok()
     }
 }
 
@@ -97,13 +115,13 @@ impl Services {
         self.proxy_validator.as_ref().ok_or(ClientCertError::NoTrustedCas)?.validate_client(chain)
     }
 
-    /// Signs a proxy for `key` that lasts at most `lifetime`. Returns its chain, after validating it.
+    /// Signs a proxy for `key` that lasts at most `lifetime`, and validates its chain.
     fn delegate(
         &self,
         credential: &ProxyCredential,
         key: &SigningKey,
         lifetime: Duration,
-    ) -> Result<(Vec<CertificateDer<'static>>, ValidatedChain), ProxyError> {
+    ) -> Result<SignedProxy, ProxyError> {
         let issuer = self.validate_chain(&credential.chain)?;
         let serial = SerialNumber::from_random(self.random().map_err(|_| ProxyError::Unavailable)?);
         let now = UnixTime::now().as_secs();
@@ -111,7 +129,7 @@ impl Services {
             .map(|seconds| i64::try_from(seconds).unwrap_or(i64::MAX));
         let chain = credential.delegate(key, serial, now, not_after).map_err(|_| ProxyError::NotDelegable)?;
         let validated = self.validate_chain(&chain).ok().filter(|_| !issuer.limited).ok_or(ProxyError::NotDelegable)?;
-        Ok((chain, validated))
+        Ok(SignedProxy { chain, serial, expires: to_timestamp(validated.chain_not_after) })
     }
 
     /// Validates a credential, and drops the CAs from its chain.
@@ -157,7 +175,7 @@ impl Services {
         generate_key().await.map(PendingCertificateKey)
     }
 
-    /// Verifies the certificate that an online CA has issued for a key.
+    /// Verifies the certificate that an online CA has issued for a key and a subject.
     ///
     /// # Errors
     /// See [`ProxyError`].
@@ -165,8 +183,14 @@ impl Services {
         &self,
         pem: &str,
         key: PendingCertificateKey,
+        subject: DistinguishedName,
     ) -> Result<VerifiedProxy, ProxyError> {
-        self.verify_credential(ProxyCredential::from_certificates(pem, key.0)?, false)
+        let verified = self.verify_credential(ProxyCredential::from_certificates(pem, key.0)?, false)?;
+        if verified.identity.subject.normalised() == subject.normalised() {
+            Ok(verified)
+        } else {
+            Err(ProxyError::WrongSubject { issued: verified.identity.subject, expected: subject })
+        }
     }
 
     /// Issues a proxy with a new key. It expires after `lifetime`, or with the stored proxy if that is earlier. The stored
@@ -178,10 +202,10 @@ impl Services {
         let stored = ProxyCredential::from_pem(stored_pem)?;
         self.validate_chain(&stored.chain)?;
         let key = generate_key().await?;
-        let (chain, validated) = self.delegate(&stored, &key, lifetime)?;
+        let SignedProxy { chain, serial, expires } = self.delegate(&stored, &key, lifetime)?;
         let names =
             chain.first().and_then(|der| CertificateIdentity::from_der(der).ok()).ok_or(ProxyError::NotDelegable)?;
         let pem = ProxyCredential { chain, key }.to_pem().map_err(|_| ProxyError::Unavailable)?;
-        Ok(IssuedProxy { names, pem, expires: to_timestamp(validated.chain_not_after) })
+        Ok(IssuedProxy { names, serial, pem, expires })
     }
 }

@@ -44,6 +44,7 @@ pub(super) const LABEL_KEYS: &[&str] = &[
     "source-set-scopes",
     "source-set-algorithms",
     "source-set-callback",
+    "source-set-idp-hint",
     "source-set-form-post",
     "source-set-authorization-url",
     "source-set-token-url",

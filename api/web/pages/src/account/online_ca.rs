@@ -72,12 +72,9 @@ async fn obtain_certificate(
     let code = call.query.get("code").ok_or("the user or the CA declined")?;
     let key = Services::generate_certificate_key().await.map_err(|error| error.to_string())?;
     let redirect_uri = oidc_upstream::redirect_uri(&call.realm.row, source);
-    let pem = Box::pin(connector.request_certificate(state, (params, code), &redirect_uri, &key, now_secs)).await;
-    request
-        .page
-        .services
-        .verify_issued_certificate(&pem.map_err(|error| error.to_string())?, key)
-        .map_err(|error| error.to_string())
+    let issued = Box::pin(connector.request_certificate(state, (params, code), &redirect_uri, &key, now_secs)).await;
+    let (pem, subject) = issued.map_err(|error| error.to_string())?;
+    request.page.services.verify_issued_certificate(&pem, key, subject).map_err(|error| error.to_string())
 }
 
 /// Links the certificate and stores its key, or does neither.

@@ -122,6 +122,7 @@ source-set-team-id = Team-ID
 source-set-scopes = Scopes
 source-set-algorithms = Algorithmen der ID-Tokens
 source-set-callback = Format der Redirect-URI
+source-set-idp-hint = Hinweis auf den Identitätsanbieter (idphint)
 source-set-form-post = Antwortmodus form_post verwenden
 source-set-authorization-url = Autorisierungs-Endpunkt
 source-set-token-url = Token-Endpunkt

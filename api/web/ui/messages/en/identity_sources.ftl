@@ -122,6 +122,7 @@ source-set-team-id = Team ID
 source-set-scopes = Scopes
 source-set-algorithms = ID token signature algorithms
 source-set-callback = Redirect URI format
+source-set-idp-hint = Identity provider hint (idphint)
 source-set-form-post = Use the response mode form_post
 source-set-authorization-url = Authorization endpoint
 source-set-token-url = Token endpoint

@@ -122,6 +122,7 @@ source-set-team-id = Identifiant de l’équipe
 source-set-scopes = Portées (scopes)
 source-set-algorithms = Algorithmes des jetons d’identité
 source-set-callback = Format de l’URI de redirection
+source-set-idp-hint = Indication du fournisseur d’identité (idphint)
 source-set-form-post = Utiliser le mode de réponse form_post
 source-set-authorization-url = Point d’autorisation
 source-set-token-url = Point d’émission des jetons

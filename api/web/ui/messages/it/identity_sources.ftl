@@ -122,6 +122,7 @@ source-set-team-id = ID del team
 source-set-scopes = Ambiti (scope)
 source-set-algorithms = Algoritmi dei token ID
 source-set-callback = Formato dell’URI di reindirizzamento
+source-set-idp-hint = Indicazione del provider di identità (idphint)
 source-set-form-post = Usa la modalità di risposta form_post
 source-set-authorization-url = Endpoint di autorizzazione
 source-set-token-url = Endpoint dei token
