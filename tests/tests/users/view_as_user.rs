@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use anyhow::{Result, ensure};
+use anyhow::{Context as _, Result, ensure};
 use http::Method;
 use serde_json::json;
 use woad_tests::{Browser, ClientType, Cluster, ClusterSetup, TestApplication};
@@ -23,6 +23,20 @@ const VIEWABLE_PAGES: [&str; 8] = [
 
 fn has_text(page: &BrowserPage, text: &str) -> bool {
     page.response().is_ok_and(|response| response.body.contains(text))
+}
+
+/// Checks that a page disables the submit buttons of its forms that write, except the banner's, and no others.
+fn check_forms(html: &str) -> Result<()> {
+    let main = html.split_once("<main").context("no main element")?.1;
+    for (position, _) in main.match_indices("<form ") {
+        let (before, rest) = main.split_at(position);
+        let form = rest.split_once("</form>").context("unclosed form")?.0;
+        let is_writing = form.starts_with("<form method=\"post\"") && !form.contains("/user-view/stop");
+        let is_in_fieldset = before.matches("<fieldset").count() > before.matches("</fieldset>").count();
+        let mut buttons = form.split("<button").skip(1).filter_map(|button| button.split('>').next());
+        ensure!(buttons.all(|tag| (is_in_fieldset || tag.contains(" disabled")) == is_writing), "{form}");
+    }
+    Ok(())
 }
 
 fn with_action(form: &HtmlForm, action: &str) -> HtmlForm {
@@ -56,7 +70,10 @@ async fn view_is_marked_on_every_page_and_changes_and_issues_nothing() -> Result
             has_text(&page, BANNER) && !has_text(&page, BLOCKED) && page.response()?.status == 200,
             "{path}: {page:?}"
         );
+        check_forms(&page.response()?.body)?;
     }
+    let page = browser.open("/account/groups?search=atlas").await?;
+    ensure!(has_text(&page, "name=\"search\" value=\"atlas\"") && !has_text(&page, BLOCKED), "{page:?}");
     ensure!(has_text(&browser.open("/account").await?, "mira@example.org"));
     ensure!(has_text(&browser.open("/account/applications").await?, "application portal"));
 
@@ -65,9 +82,13 @@ async fn view_is_marked_on_every_page_and_changes_and_issues_nothing() -> Result
         let page = browser.open(path).await?;
         ensure!(has_text(&page, BANNER) && has_text(&page, BLOCKED), "{path}: {page:?}");
     }
-    for path in
-        ["/account/profile", "/account/tokens/revoke", "/account/certificates/request", &format!("{user_path}/view")]
-    {
+    for path in [
+        "/account/profile",
+        "/account/groups",
+        "/account/tokens/revoke",
+        "/account/certificates/request",
+        &format!("{user_path}/view"),
+    ] {
         let page = browser.submit(&with_action(&form, path)).await?;
         ensure!(has_text(&page, BLOCKED), "{path}: {page:?}");
     }

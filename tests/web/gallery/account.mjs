@@ -48,7 +48,7 @@ async function certificateRequest() {
 }
 
 async function viewAsUser() {
-  const { follow, look, menu, open, openMenu, push } = await signIn(asked.administrator);
+  const { field, follow, look, menu, open, openMenu, page, push, says } = await signIn(asked.administrator);
   await open(`/people?search=${asked.user}`);
   await follow(/^Test User/);
   await openMenu('More');
@@ -56,6 +56,12 @@ async function viewAsUser() {
   await look('view-as-user-home');
   await menu('Security');
   await look('view-as-user-security');
+  ensure(await page.locator('form[action="/account/sessions/end-all"] button').isDisabled(), 'forms that write are disabled');
+  await menu('Groups');
+  await field('Group name').fill('no such group');
+  await push('Search');
+  await says('No groups found');
+  await look('view-as-user-groups');
   await push('Stop viewing');
 }
 

@@ -327,6 +327,8 @@ fn proxies_certificate_requests_and_user_views() {
     });
     let view = session::UserView { user: vec![1], expires_ms: 2 };
     record!(lines, session::Sessions, (vo(), TokenHash::digest(b"s")), { user_view: Some(view), ..Default::default() });
+    let end = (vo(), RoleHolder::User(USER), Transition::UserViewEnd(text("s")));
+    record!(lines, ScheduledEvents, end, { due_ms: 1, created_revision: 0 });
     compare("tables-proxies.txt", &lines);
 }
 

@@ -39,6 +39,18 @@ pub struct PageLayout {
 }
 
 impl PageLayout {
+    /// Whether an administrator is viewing the page as another user. Its forms that write must then be disabled.
+    #[must_use]
+    pub fn is_user_view(&self) -> bool {
+        self.menu.as_ref().is_some_and(|menu| menu.user_view_end.is_some())
+    }
+
+    /// Returns the attribute, with its leading space, that disables a submit button during a view as another user.
+    #[must_use]
+    pub fn disabled_in_view(&self) -> &'static str {
+        if self.is_user_view() { " disabled" } else { "" }
+    }
+
     /// Creates a layout without reading the store, for pages such as errors, which may be needed before the realm is
     /// known.
     pub fn minimal(lang: Lang, realm: Option<&StoredRecord<Realms>>, logo_revision: Option<Revision>) -> Self {

@@ -18,6 +18,8 @@ mod validation;
 pub(crate) mod testing;
 #[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod user_view_test;
 
 pub use acr::Acr;
 pub use create::{MAX_SESSIONS, SessionParams};

@@ -5,6 +5,7 @@ use serde_json::json;
 
 use super::list::{SessionId, list, list_records};
 use super::record::Sessions;
+use super::user_view;
 use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::authentication::backchannel_logout;
 use crate::domain_error::{ClassifiedError, ErrorClass};
@@ -46,6 +47,7 @@ fn remove(
     write_access: &WriteAccess<'_>,
 ) -> TxResult<(), SessionNotFoundError> {
     tx.delete::<Sessions>(&session.key)?;
+    user_view::record_end(tx, (&session.key.0, &session.key.1), &session.row, write_access)?;
     let own_sid = session.row.sid(&session.key.1);
     backchannel_logout::mark_terminated(tx, &(session.realm_id().clone(), session.row.user()?), |sid| sid == own_sid)?;
     let id = SessionId::from_hash(&session.key.1).to_string();
@@ -107,6 +109,7 @@ pub fn revoke_all_access(
     let valid_count = list(tx, realm, user)?.len();
     for session in list_records(tx, realm, user)? {
         tx.delete::<Sessions>(&session.key)?;
+        user_view::record_end(tx, (realm, &session.key.1), &session.row, &write_access)?;
     }
     // This is needed even without a session, because clients keep their access without one.
     user::revoke_access(tx, &(realm.clone(), user))?;

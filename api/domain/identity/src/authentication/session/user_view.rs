@@ -1,13 +1,17 @@
 //! Lets an administrator view a user's own pages, read-only and for a limited time (ADR 0079).
 
 use raft_store_core::{AbortError, Read, Tx, TxDecision};
-use serde_json::{Value, json};
+use serde_json::json;
 
+use super::list::SessionId;
 use super::record::{Session, Sessions, UserView};
 use super::validation::{self, LiveSession};
 use crate::access::{self, Caller, WriteAccess};
+use crate::events::schedule::{ScheduledEvent, ScheduledEvents, Transition};
 use crate::ids::{RealmId, UserId};
+use crate::opaque_token::TokenHash;
 use crate::realms::realm;
+use crate::users::admin_role::RoleHolder;
 use crate::users::user;
 use crate::{TxResult, fail};
 
@@ -33,6 +37,27 @@ fn store(
     tx.put::<Sessions>((realm.clone(), *session.hash()), Session { user_view, ..session.record().clone() }).map(drop)
 }
 
+fn to_schedule_key(realm: &RealmId, viewed: UserId, session: &str) -> (RealmId, RoleHolder, Transition) {
+    (realm.clone(), RoleHolder::User(viewed), Transition::UserViewEnd(session.to_owned()))
+}
+
+/// Records the end of a session's view, if it has one. The scheduled end is removed by whichever records the event
+/// first, this function or the leader's job, so a view ends only once in the audit log.
+pub(super) fn record_end(
+    tx: &mut Tx<'_>,
+    (realm, hash): (&RealmId, &TokenHash),
+    session: &Session,
+    write_access: &WriteAccess<'_>,
+) -> Result<(), AbortError> {
+    let Some(view) = &session.user_view else { return Ok(()) };
+    let (id, session_id) = (view.user_id()?, SessionId::from_hash(hash).to_string());
+    if tx.delete::<ScheduledEvents>(&to_schedule_key(realm, id, &session_id))? {
+        let changes = json!({ "viewer_session": session_id, "ends_ms": view.expires_ms.min(tx.now().0) });
+        write_access.record_event(tx, "user.view_stop", &id.to_string(), changes)?;
+    }
+    Ok(())
+}
+
 /// Starts a view in the caller's session, for as long as the realm allows.
 ///
 /// # Errors
@@ -44,9 +69,14 @@ pub fn start(tx: &mut Tx<'_>, realm: &RealmId, id: UserId, caller: &Caller) -> T
     if user::get(tx, realm, id)?.is_none() {
         return fail(UserViewError);
     }
-    let view = UserView { user: id.0.to_vec(), expires_ms: tx.now().plus_ms(u64::from(minutes) * 60_000).0 };
-    store(tx, realm, &session, Some(view))?;
-    write_access.record_event(tx, "user.view_start", &id.to_string(), json!({ "minutes": minutes }))?;
+    record_end(tx, (realm, session.hash()), session.record(), &write_access)?;
+    let (expires_ms, session_id) = (tx.now().plus_ms(u64::from(minutes) * 60_000).0, session.id().to_string());
+    store(tx, realm, &session, Some(UserView { user: id.0.to_vec(), expires_ms }))?;
+    let end = ScheduledEvent { due_ms: expires_ms, created_revision: 0 };
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
+    let _ = tx.put::<ScheduledEvents>(to_schedule_key(realm, id, &session_id), end)?;
+    let changes = json!({ "viewer_session": session_id, "minutes": minutes, "ends_ms": expires_ms });
+    write_access.record_event(tx, "user.view_start", &id.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -60,12 +90,7 @@ pub fn stop(tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> TxResult<UserI
         return fail(UserViewError);
     };
     store(tx, realm, &session, None)?;
-    WriteAccess::from_verified_secret(realm, caller).record_event(
-        tx,
-        "user.view_stop",
-        &id.to_string(),
-        Value::Null,
-    )?;
+    record_end(tx, (realm, session.hash()), session.record(), &WriteAccess::from_verified_secret(realm, caller))?;
     Ok(TxDecision::Commit(Ok(id)))
 }
 

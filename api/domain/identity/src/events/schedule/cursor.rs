@@ -58,7 +58,7 @@ impl InitialScan {
 }
 
 /// Returns the entries of a holder's schedule that must change; `None` removes one. An entry that is due is kept for
-/// its event.
+/// its event, and so is the end of a view, which cannot be derived from the holder's records.
 fn compute_corrections(
     view: &View<'_>,
     realm: &RealmId,
@@ -69,7 +69,7 @@ fn compute_corrections(
     for StoredRecord { key, row, .. } in view.scan::<ScheduledEvents>(&(realm.clone(), holder), None, usize::MAX)? {
         if changes.get(&key.2) == Some(&Some(row)) {
             changes.remove(&key.2);
-        } else if row.due_ms > view.now().0 {
+        } else if row.due_ms > view.now().0 && !matches!(key.2, Transition::UserViewEnd(_)) {
             changes.entry(key.2).or_insert(None);
         }
     }
@@ -115,7 +115,7 @@ fn record_due_events(tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> Resul
 }
 
 impl ScheduleCursor {
-    /// Whether a step has anything to do. Only a realm with event subscriptions has a schedule.
+    /// Whether a step has anything to do. Only a realm with event subscriptions has its users and groups read.
     ///
     /// # Errors
     /// When storage fails.

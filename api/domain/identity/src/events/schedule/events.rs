@@ -97,6 +97,7 @@ pub(super) fn has_happened(read: &impl Read, event: &StoredRecord<ScheduledEvent
             has_role(role)? && load_assignment(role)?.is_some_and(|stored| stored.row.starts_ms == due_ms)
         }
         (Transition::AppRoleEnd(role), _) => has_role(role)? && load_assignment(role)?.is_none(),
+        (Transition::UserViewEnd(_), RoleHolder::User(_)) => true,
         (_, RoleHolder::Group(_)) => false,
     })
 }
@@ -115,6 +116,9 @@ pub(super) fn record_transition(
     let (name, object, details) = match transition {
         Transition::AccountEnd => ("user.expire", id, json!({ "ends_ms": due_ms })),
         Transition::UpstreamLoginEnd => ("user.expire_login", id, json!({ "ends_ms": due_ms })),
+        Transition::UserViewEnd(session) => {
+            ("user.view_stop", id, json!({ "viewer_session": session, "ends_ms": due_ms }))
+        }
         Transition::MembershipStart(group) => {
             ("group.start_member", group.to_string(), json!({ "user": id, "starts_ms": due_ms }))
         }

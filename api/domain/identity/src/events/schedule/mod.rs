@@ -3,6 +3,8 @@
 //!
 //! Such a change needs no write, and an expired record disappears. So the leader keeps a schedule of the coming start
 //! and end times. It reads all users and groups once, and then only those that audit events mention.
+//!
+//! A view as a user adds its own end to the schedule, so that the audit log has it even if the browser never returns.
 
 mod cursor;
 mod events;

@@ -28,6 +28,9 @@ pub enum Transition {
     AppRoleEnd(RoleName),
     /// The user's last sign-in at their identity source is no longer trusted.
     UpstreamLoginEnd,
+    /// The view of the user's pages by the session with this public ID reaches its time limit. The view itself writes
+    /// and removes this entry.
+    UserViewEnd(String),
 }
 
 impl fmt::Display for Transition {
@@ -35,6 +38,7 @@ impl fmt::Display for Transition {
         match self {
             Self::AccountEnd => f.write_str("account ends"),
             Self::UpstreamLoginEnd => f.write_str("upstream sign-in expires"),
+            Self::UserViewEnd(_) => f.write_str("view by an administrator ends"),
             Self::MembershipStart(group) => write!(f, "membership in {group} starts"),
             Self::MembershipEnd(group) => write!(f, "membership in {group} ends"),
             Self::RoleEnd(role) => write!(f, "role {role} ends"),
@@ -54,6 +58,7 @@ impl Key for Transition {
             Self::AppRoleStart(role) => (5_u8, role.clone()).write(to),
             Self::AppRoleEnd(role) => (6_u8, role.clone()).write(to),
             Self::UpstreamLoginEnd => 7_u8.write(to),
+            Self::UserViewEnd(session) => (8_u8, session.clone()).write(to),
         }
     }
 
@@ -66,6 +71,7 @@ impl Key for Transition {
             5 => RoleName::read(from).map(Self::AppRoleStart),
             6 => RoleName::read(from).map(Self::AppRoleEnd),
             7 => Ok(Self::UpstreamLoginEnd),
+            8 => String::read(from).map(Self::UserViewEnd),
             _ => Err(AbortError::corrupt("kind of a scheduled event")),
         }
     }

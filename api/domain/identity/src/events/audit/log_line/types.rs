@@ -204,7 +204,7 @@ types! {
     "deletion_request.approve" "AccountDeletionApprovedEvent" ACCOUNT Account "The deletion request of user {account} was approved",
     "deletion_request.reject" "AccountDeletionRejectedEvent" ACCOUNT Account "The deletion request of user {account} was rejected",
     "user.view_start" "UserViewStartedEvent" ACCOUNT Account "An administrator started to view the pages of user {account}",
-    "user.view_stop" "UserViewStoppedEvent" ACCOUNT Account "An administrator stopped viewing the pages of user {account}",
+    "user.view_stop" "UserViewStoppedEvent" ACCOUNT Account "An administrator's view of the pages of user {account} ended",
     "user.store_proxy" "ProxyCertificateStoredEvent" ACCOUNT Account "A proxy certificate of user {account} was stored",
     "user.delete_proxy" "ProxyCertificateDeletedEvent" ACCOUNT Account "The stored proxy certificates of user {account} were deleted",
     "user.generate_proxy" "ProxyCertificateGeneratedEvent" ACCOUNT Account "A proxy certificate of user {account} was issued to a client",
