@@ -76,6 +76,14 @@ impl Fixture {
         self.call_admin("PATCH", "", &json!({ "settings": settings })).await?.expect_status(200).map(drop)
     }
 
+    /// Returns the details of the realm's audit events with this name, oldest first.
+    pub(crate) fn list_event_details(&self, name: &str) -> Result<Vec<Value>> {
+        let output = self.woadctl(&format!("-o json audit list --realm {} --event {name}", self.realm.id))?;
+        let listing: Value = serde_json::from_str(&output)?;
+        let events = listing["events"].as_array().into_iter().flatten();
+        Ok(events.map(|event| event["event"]["changes"].clone()).collect())
+    }
+
     /// Registers an application that may request these scopes.
     pub(crate) async fn register_application(&self, id: &str, scope: &str) -> Result<TestApplication> {
         let application =

@@ -164,3 +164,75 @@ async fn request_is_created_on_the_account_page_and_approved_in_the_console() ->
     ensure!(has_text(&page, "Bob Unknown") && !has_text(&page, "Cancel the request"), "{page:?}");
     fixture.grid.cluster.finish().await
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn request_for_a_ca_certificate_or_a_proxy_is_rejected_with_its_cause() -> Result<()> {
+    const END: &str = "-----END CERTIFICATE-----";
+    let fixture = RequestFixture::start().await?;
+    let (mut alice, page) = fixture.open_as(&fixture.grid.alice, "/account/certificates/request").await?;
+    let form = page.form("label")?.with("label", "robot");
+    let mut cases = vec![(read_pki_file("ca.cert.pem")?, "self-signed")];
+    for name in ["proxy_rfc", "proxy_draft_gt3", "proxy_legacy_gt2"] {
+        let file = read_pki_file(&format!("../proxies/{name}.pem"))?;
+        cases.push((format!("{}{END}", file.split_once(END).context("no certificate")?.0), "is a proxy certificate"));
+    }
+    for (pem, reason) in cases {
+        let body = json!({ "label": "robot", "pemEncodedCertificate": pem });
+        let response = fixture.grid.call_api(&fixture.token, Method::POST, PATH, &body).await?.expect_status(400)?;
+        ensure!(response.body.contains(reason), "{}", response.body);
+        let page = alice.submit(&form.clone().with("lines-certificate", &pem)).await?;
+        ensure!(has_text(&page, reason), "{page:?}");
+    }
+    fixture.grid.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn subject_that_another_user_holds_or_has_requested_is_rejected_in_any_letter_case() -> Result<()> {
+    let fixture = RequestFixture::start().await?;
+    let grid = &fixture.grid;
+    let adas_token = grid.obtain_token(&grid.register_application("wiki", SCOPE).await?, &fixture.ada, SCOPE).await?;
+    let id = fixture.request_robot("CN=First CA").await?;
+    for (subject, reason) in [
+        ("CN=ALICE EXAMPLE,O=Test Grid,C=IT", "only in letter case is linked to another account"),
+        (ROBOT, "another account has a pending request"),
+        ("/C=IT/O=test grid/CN=robot", "another account has a pending request"),
+    ] {
+        let body = json!({ "label": "robot", "subjectDn": subject, "issuerDn": "CN=Second CA" });
+        let response = grid.call_api(&adas_token, Method::POST, PATH, &body).await?.expect_status(400)?;
+        ensure!(response.body.contains(reason), "{subject}: {}", response.body);
+    }
+    let own = json!({ "label": "own", "subjectDn": "CN=ALICE EXAMPLE,O=Test Grid,C=IT", "issuerDn": "CN=Second CA" });
+    grid.call_api(&fixture.token, Method::POST, PATH, &own).await?.expect_status(200)?;
+
+    // Ada gets a similar subject while Alice's request is pending.
+    let path = format!("/users/{}/certificates", fixture.ada.id);
+    let similar = json!({ "subject": "CN=ROBOT,O=Test Grid,C=IT", "issuer": "CN=Second CA" });
+    grid.call_admin("POST", &path, &similar).await?.expect_status(200)?;
+    let approve = format!("user certificate-request approve {id}");
+    let error = grid.woadctl(&approve).err().context("the request was approved")?;
+    ensure!(format!("{error:#}").contains("only in letter case"), "{error:#}");
+    grid.call_admin("POST", &format!("{path}/remove"), &similar).await?.expect_status(200)?;
+    grid.woadctl(&approve)?;
+    fixture.grid.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn audit_events_of_a_request_name_its_certificate_until_the_user_is_erased() -> Result<()> {
+    let fixture = RequestFixture::start().await?;
+    let grid = &fixture.grid;
+    let id = fixture.request_robot("CN=First CA").await?;
+    grid.call_api(&fixture.token, Method::DELETE, &format!("{PATH}/{id}"), &Value::Null).await?.expect_status(204)?;
+    for decision in ["reject --reason Unknown", "approve"] {
+        let id = fixture.request_robot("CN=First CA").await?;
+        grid.woadctl(&format!("user certificate-request {decision} {id}"))?;
+    }
+    let list_certificates = || -> Result<Vec<Value>> {
+        Ok(grid.list_event_details("certificate_request.")?.iter().map(|event| event["certificate"].clone()).collect())
+    };
+    let named = list_certificates()?;
+    ensure!(named == vec![json!({ "subject": ROBOT, "issuer": "CN=First CA" }); 6], "{named:?}");
+    grid.woadctl("user erase alice --yes")?;
+    let erased = list_certificates()?;
+    ensure!(erased == vec![Value::Null; 6], "{erased:?}");
+    fixture.grid.cluster.finish().await
+}

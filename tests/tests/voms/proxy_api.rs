@@ -18,6 +18,7 @@ use crate::fixture::Fixture;
 const OWN_PATH: &str = "/iam/account/me/proxycert";
 const SCOPE: &str = "openid iam:self.write proxy:generate";
 const ALICE: &str = "CN=Alice Example,O=Test Grid,C=IT";
+const CA: &str = "CN=Test Grid CA,O=Test Grid,C=IT";
 const HOUR_MS: u64 = 3_600_000;
 
 struct ProxyFixture {
@@ -201,7 +202,7 @@ async fn only_a_valid_proxy_of_a_linked_certificate_is_stored_and_only_the_token
         "No client credentials",
     )?;
     fixture.request(&[("issuerDn", "CN=Other CA")]).await?.expect_status(412)?;
-    fixture.request(&[("issuer", "CN=Test Grid CA,O=Test Grid,C=IT")]).await?.expect_status(200)?;
+    fixture.request(&[("issuer", CA)]).await?.expect_status(200)?;
     fixture.grid.cluster.finish().await
 }
 
@@ -267,5 +268,63 @@ async fn no_proxy_is_issued_once_it_is_turned_off_deleted_unlinked_suspended_or_
     ensure!(
         fixture.request_as(&token, &fixture.portal.client, &[]).await?.expect_status(200)?.json()?["identity"] == ALICE
     );
+    fixture.grid.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn scim_and_woadctl_show_a_stored_proxy_only_while_it_is_usable() -> Result<()> {
+    if !are_clients_installed() {
+        return skip_test("the VOMS clients are not installed");
+    }
+    let fixture = ProxyFixture::start().await?;
+    let grid = &fixture.grid;
+    let load_certificate = async || -> Result<Value> {
+        let token = grid.obtain_token(&fixture.portal, &grid.alice, SCOPE).await?;
+        let user = grid.call_api(&token, Method::GET, "/scim/Me", &Value::Null).await?.expect_status(200)?.json()?;
+        Ok(user["urn:indigo-dc:scim:schemas:IndigoUser"]["certificates"][0].clone())
+    };
+    let certificate = load_certificate().await?;
+    ensure!(
+        certificate["hasProxyCertificate"] == true && certificate["proxyExpirationTime"].is_string(),
+        "{certificate}"
+    );
+    let expires_ms = fixture.request(&[]).await?.expect_status(200)?.json()?["not_after"].clone();
+    let user: Value = serde_json::from_str(&grid.woadctl("-o json user show alice")?)?;
+    ensure!(user["stored_proxies"] == json!([{ "subject": ALICE, "issuer": CA, "expires_ms": expires_ms }]), "{user}");
+    let output = grid.woadctl("user show alice")?;
+    ensure!(output.contains(&format!("{ALICE} (issuer {CA}) until 2")), "{output}");
+
+    for command in ["suspend", "resume"] {
+        grid.woadctl(&format!("user {command} alice"))?;
+    }
+    let certificate = load_certificate().await?;
+    ensure!(
+        certificate["hasProxyCertificate"] == false && certificate["proxyExpirationTime"].is_null(),
+        "{certificate}"
+    );
+    ensure!(!grid.woadctl("user show alice")?.contains("stored proxies"));
+    fixture.grid.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn audit_events_of_a_proxy_name_its_certificate_and_serial_number_until_the_user_is_erased() -> Result<()> {
+    if !are_clients_installed() {
+        return skip_test("the VOMS clients are not installed");
+    }
+    let fixture = ProxyFixture::start().await?;
+    let grid = &fixture.grid;
+    fixture.save_new_proxy(&[]).await?;
+    let list_events = || -> Result<Vec<Value>> {
+        Ok([grid.list_event_details("user.store_proxy")?, grid.list_event_details("user.generate_proxy")?].concat())
+    };
+    let (events, names) = (list_events()?, json!({ "subject": ALICE, "issuer": CA }));
+    ensure!(events.len() == 2 && events.iter().all(|event| event["certificate"] == names), "{events:?}");
+    let output = fixture.run_client("openssl", &["x509", "-in", "proxy", "-noout", "-serial"]).await?;
+    let serial = u128::from_str_radix(output.trim().trim_start_matches("serial="), 16)?;
+    ensure!(events[1]["serial"] == serial.to_string(), "{serial}: {events:?}");
+
+    grid.woadctl("user erase alice --yes")?;
+    let events = list_events()?;
+    ensure!(events.len() == 2 && events.iter().all(|event| event["certificate"].is_null()), "{events:?}");
     fixture.grid.cluster.finish().await
 }

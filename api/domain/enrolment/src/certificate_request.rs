@@ -1,16 +1,17 @@
 //! Users request to link a certificate that no browser can present, such as a robot's, and an administrator decides.
 
 use raft_store_core::{AbortError, Read, StoredRecord, Table as _, Tx, TxDecision, View};
-use serde_json::json;
+use serde_json::{Value, json};
 use woad_identity::access::{self, Caller, Permission};
 use woad_identity::lifecycle::certificate_request::{
-    CertificateRequest, CertificateRequests, CertificateRequestsOfUser,
+    CertificateRequest, CertificateRequests, CertificateRequestsBySubject, CertificateRequestsOfUser,
 };
 use woad_identity::lifecycle::email_rate_limit;
 use woad_identity::realms::realm::Realms;
 use woad_identity::text::{self, normalise_multiline};
 use woad_identity::users::user::{
-    self, CertificateIdentity, LinkIdentityError, NewCertificate, Provenance, Users, limits,
+    self, CertificateIdentity, CertificateKind, DistinguishedName, LinkIdentityError, NewCertificate, Provenance,
+    Users, limits,
 };
 use woad_identity::{ClassifiedError, ErrorClass, RealmId, RequestId, TxResult, UserId, fail, unchecked};
 
@@ -43,6 +44,16 @@ pub enum CertificateRequestError {
     AlreadyLinked,
     #[error("a certificate with this subject is linked to another account")]
     SubjectTaken,
+    #[error("a certificate whose subject differs only in letter case is linked to another account")]
+    SimilarSubjectTaken,
+    #[error("another account has a pending request for this subject, or for one that differs only in letter case")]
+    SubjectRequested,
+    #[error(
+        "this is a CA certificate or a self-signed one: request the certificate that a CA issued to the user or robot"
+    )]
+    CaCertificate,
+    #[error("this is a proxy certificate: request the certificate from which the proxy was created")]
+    ProxyCertificate,
     #[error("a user can have at most {MAX_PER_USER} pending requests")]
     TooMany,
     #[error(transparent)]
@@ -55,11 +66,15 @@ impl ClassifiedError for CertificateRequestError {
     fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
             Self::NotFound => (ErrorClass::NotFound, "no-such-request"),
-            Self::InvalidLabel | Self::InvalidNotes => (ErrorClass::Invalid, "invalid-request"),
-            Self::InvalidReason => (ErrorClass::Invalid, "invalid-reason"),
-            Self::AlreadyRequested | Self::AlreadyLinked | Self::SubjectTaken => {
-                (ErrorClass::Conflict, "identity-taken")
+            Self::InvalidLabel | Self::InvalidNotes | Self::CaCertificate | Self::ProxyCertificate => {
+                (ErrorClass::Invalid, "invalid-request")
             }
+            Self::InvalidReason => (ErrorClass::Invalid, "invalid-reason"),
+            Self::AlreadyRequested
+            | Self::AlreadyLinked
+            | Self::SubjectTaken
+            | Self::SimilarSubjectTaken
+            | Self::SubjectRequested => (ErrorClass::Conflict, "identity-taken"),
             Self::TooMany => (ErrorClass::Unprocessable, "too-many-requests"),
             Self::Link(error) => error.kind(),
             Self::UpgradeNotFinalised => (ErrorClass::Conflict, "upgrade-not-finalised"),
@@ -194,13 +209,39 @@ fn find_conflict(
     user: &StoredRecord<Users>,
     identity: &CertificateIdentity,
 ) -> Result<Option<CertificateRequestError>, AbortError> {
+    match identity.kind() {
+        CertificateKind::Ca => return Ok(Some(CertificateRequestError::CaCertificate)),
+        CertificateKind::Proxy => return Ok(Some(CertificateRequestError::ProxyCertificate)),
+        CertificateKind::EndEntity => {}
+    }
     if user.row.certificates.iter().any(|linked| identity.matches(linked)) {
         return Ok(Some(CertificateRequestError::AlreadyLinked));
     }
     let system = Caller::system();
     let holders = access::authorize_read(tx.unguarded(), &user.key.0, &system, Permission::ReadUsers)?
         .certificates_by_subject(&identity.subject)?;
-    Ok(holders.iter().any(|(holder, _)| *holder != user.key.1).then_some(CertificateRequestError::SubjectTaken))
+    if holders.iter().any(|(holder, _)| *holder != user.key.1) {
+        return Ok(Some(CertificateRequestError::SubjectTaken));
+    }
+    let holders = unchecked::user::find_by_caseless_subject(tx.unguarded(), &user.key.0, &identity.subject)?;
+    Ok(holders.iter().any(|holder| *holder != user.key.1).then_some(CertificateRequestError::SimilarSubjectTaken))
+}
+
+/// Whether another user has a pending request for this subject, in any letter case. The read is unguarded: if two
+/// concurrent requests are both stored, the approval of one makes that of the other fail.
+fn is_requested_by_another(
+    tx: &Tx<'_>,
+    user: &StoredRecord<Users>,
+    subject: &DistinguishedName,
+) -> Result<bool, AbortError> {
+    let view = tx.unguarded();
+    let requests = view.scan_index::<CertificateRequestsBySubject>(&(user.key.0.clone(), subject.caseless_key()))?;
+    Ok(resolve_all(view, requests)?.iter().any(|request| request.user.key != user.key))
+}
+
+/// Returns the details of an audit event about a request. An erasure of its user removes the member `certificate`.
+fn to_event_details(id: RequestId, row: &CertificateRequest) -> Value {
+    json!({ "request": id.to_string(), "certificate": { "subject": row.subject, "issuer": row.issuer } })
 }
 
 /// Stores a request of the calling user, and notifies the administrators.
@@ -238,6 +279,9 @@ pub fn create(
     {
         return fail(error);
     }
+    if is_requested_by_another(tx, &user, &new.identity.subject)? {
+        return fail(CertificateRequestError::SubjectRequested);
+    }
     let row = CertificateRequest {
         user: id.0.to_vec(),
         subject,
@@ -254,7 +298,7 @@ pub fn create(
         &write_access,
         "certificate_request.create",
         &id.to_string(),
-        json!({ "request": new.id.to_string() }),
+        to_event_details(new.id, &row),
     )?;
     // Requesting and cancelling in a loop must not flood the administrators' mailboxes.
     if email_rate_limit::try_acquire(tx, &realm.key, &format!("certificate request {id}"), None)? {
@@ -286,7 +330,7 @@ pub fn cancel(
         &write_access,
         "certificate_request.cancel",
         &request.user.key.1.to_string(),
-        json!({ "request": id.to_string() }),
+        to_event_details(id, &request.row),
     )?;
     Ok(TxDecision::Commit(Ok(())))
 }
@@ -335,7 +379,7 @@ pub fn decide(
         },
     };
     tx.delete::<CertificateRequests>(&(realm.key.clone(), id))?;
-    unchecked::record_event(tx, &write_access, event, &user.key.1.to_string(), json!({ "request": id.to_string() }))?;
+    unchecked::record_event(tx, &write_access, event, &user.key.1.to_string(), to_event_details(id, row))?;
     let values = json!({ "label": row.label, "reason": reason });
     notify(
         tx,

@@ -320,6 +320,7 @@ pub(crate) const USERS_BY_CANONICAL_IDENTITY: IndexId = IndexId(390);
 pub(crate) const GROUP_REQUESTS_BY_USER: IndexId = IndexId(155);
 pub(crate) const PENDING_GROUP_REQUESTS: IndexId = IndexId(156);
 pub(crate) const CERTIFICATE_REQUESTS_BY_USER: IndexId = IndexId(209);
+pub(crate) const CERTIFICATE_REQUESTS_BY_SUBJECT: IndexId = IndexId(391);
 pub(crate) const PENDING_DELETION_REQUESTS: IndexId = IndexId(320);
 pub(crate) const ADMINISTRATOR_GRANTS: IndexId = IndexId(355);
 pub(crate) const INVITATION_BY_TOKEN: IndexId = IndexId(150);

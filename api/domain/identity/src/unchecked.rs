@@ -17,7 +17,7 @@ pub mod user {
     pub use crate::authentication::signin::last_login::last_login;
     use crate::users::access_blocker::{self, AccessMethod};
     pub use crate::users::user::administrators::active_administrators;
-    pub use crate::users::user::equivalent_identity::find_by_equivalent_identity;
+    pub use crate::users::user::equivalent_identity::{find_by_caseless_subject, find_by_equivalent_identity};
     pub use crate::users::user::lookup::{
         find_by_certificate, find_by_email, find_by_identity, find_by_name, find_by_subject, get, has_expired,
         is_active, list,

@@ -7,7 +7,7 @@ use crate::commands::cluster::doctor::wall_clock_ms;
 use crate::commands::labels::format_labels;
 use crate::table::{self, array_field, format_cell, is_true};
 
-const USER_FIELDS: [(&str, &str); 24] = [
+const USER_FIELDS: [(&str, &str); 25] = [
     ("id", "id"),
     ("user name", "user_name"),
     ("name", "name"),
@@ -28,6 +28,7 @@ const USER_FIELDS: [(&str, &str); 24] = [
     ("labels", "labels"),
     ("certificates", "certificates"),
     ("certificate expiry", "certificate_ends_ms"),
+    ("stored proxies", "stored_proxies"),
     ("SSH keys", "ssh_keys"),
     ("linked", "linked"),
     ("groups", "groups"),
@@ -56,6 +57,14 @@ fn format_certificates(user: &Value) -> Vec<String> {
         Err(_) => subject,
     };
     collect_values(user, "certificates", "subject").into_iter().map(format_subject).collect()
+}
+
+fn format_stored_proxies(user: &Value) -> Vec<String> {
+    let format_proxy = |proxy: &Value| {
+        let [subject, issuer, expiry] = ["subject", "issuer", "expires_ms"].map(|name| format_cell(proxy, name));
+        format!("{subject} (issuer {issuer}) until {expiry}")
+    };
+    array_field(user, "stored_proxies").iter().map(format_proxy).collect()
 }
 
 fn format_linked_accounts(user: &Value) -> Vec<String> {
@@ -121,6 +130,7 @@ pub(super) fn render_user(user: &Value) -> String {
             ("attributes", json!(format_labels(user, "attributes").join(" "))),
             ("labels", json!(format_labels(user, "labels").join(" "))),
             ("certificates", json!(format_certificates(user).join(" · "))),
+            ("stored_proxies", json!(format_stored_proxies(user).join(" · "))),
             ("ssh_keys", json!(collect_values(user, "ssh_keys", "fingerprint").join(" "))),
             ("linked", json!(format_linked_accounts(user).join(" · "))),
             ("groups", json!(collect_values(user, "groups", "full_name").join(" "))),

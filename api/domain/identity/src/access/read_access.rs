@@ -127,6 +127,16 @@ impl<R: Read> ReadAccess<'_, R> {
         Ok(self.filter_users(holders.into_iter().map(|(user, _)| user)).collect())
     }
 
+    /// Returns the expiry of the stored proxy of a user's certificate, if it has one that may still be used.
+    pub fn proxy_expiry(
+        self,
+        user: &StoredRecord<Users>,
+        certificate: &user::Certificate,
+    ) -> Result<Option<Timestamp>, AbortError> {
+        Ok(user::stored_proxy::is_usable(self.read, user, certificate)?
+            .then_some(Timestamp(certificate.proxy_expires_ms)))
+    }
+
     /// Returns the administrators who may sign in.
     pub fn administrators(self) -> Result<Vec<StoredRecord<Users>>, AbortError> {
         user::active_administrators(self.read, self.realm)

@@ -7,6 +7,7 @@ use raft_store_core::{
 
 use crate::ids::{RealmId, RequestId, UserId};
 use crate::tables;
+use crate::users::user::DistinguishedName;
 
 /// How long a request waits for a decision, in ms.
 const LIFETIME_MS: u64 = 90 * DAY_MS;
@@ -54,7 +55,7 @@ pub struct CertificateRequests;
 impl Table for CertificateRequests {
     type Key = (RealmId, RequestId);
     type Row = CertificateRequest;
-    type Indexes = (CertificateRequestsByUser,);
+    type Indexes = (CertificateRequestsByUser, CertificateRequestsBySubject);
     type Sets = (CertificateRequestsOfUser,);
     const ID: TableId = tables::CERTIFICATE_REQUESTS;
     const NAME: &'static str = "certificate requests";
@@ -76,6 +77,22 @@ impl Index for CertificateRequestsByUser {
     const UNIQUE: bool = false;
     fn keys((realm, _): &(RealmId, RequestId), row: &CertificateRequest) -> Vec<(RealmId, UserId)> {
         row.user().map(|user| (realm.clone(), user)).into_iter().collect()
+    }
+}
+
+/// The index of requests by the [caseless key](DistinguishedName::caseless_key) of their subject.
+#[derive(Clone, Copy, Debug)]
+pub struct CertificateRequestsBySubject;
+
+impl Index for CertificateRequestsBySubject {
+    type Table = CertificateRequests;
+    type Key = (RealmId, String);
+    const ID: IndexId = tables::CERTIFICATE_REQUESTS_BY_SUBJECT;
+    const NAME: &'static str = "certificate requests by subject";
+    const UNIQUE: bool = false;
+    fn keys((realm, _): &(RealmId, RequestId), row: &CertificateRequest) -> Vec<(RealmId, String)> {
+        let subject = DistinguishedName::parse(&row.subject);
+        subject.map(|subject| (realm.clone(), subject.caseless_key())).into_iter().collect()
     }
 }
 

@@ -141,6 +141,17 @@ struct SshKeyView {
     primary: bool,
 }
 
+/// The stored proxy of one of the user's certificates.
+#[derive(Serialize, JsonSchema)]
+struct StoredProxyView {
+    /// The certificate's subject.
+    subject: String,
+    /// The certificate's issuer.
+    issuer: String,
+    /// The proxy's expiry.
+    expires_ms: u64,
+}
+
 /// A group of which the user is a member.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "GroupOfView")]
@@ -170,6 +181,9 @@ pub(crate) struct UserView {
     /// shown.
     #[serde(rename = "certificate_ends_ms", skip_serializing_if = "Option::is_none")]
     certificate_expires_ms: Option<u64>,
+    /// The stored proxies that may still be used, if any. Included only when a single user is shown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    stored_proxies: Option<Vec<StoredProxyView>>,
     created_ms: u64,
     modified_ms: u64,
     /// The record's revision, for `If-Match`.
@@ -180,7 +194,7 @@ pub(crate) struct UserView {
 }
 
 impl UserView {
-    /// Builds the view without groups.
+    /// Builds the view without groups and stored proxies.
     pub(crate) fn from_stored(user: &StoredRecord<Users>) -> Result<Self, AbortError> {
         let row = &user.row;
         let ssh_keys = row.ssh_keys.iter().map(|key| SshKeyView {
@@ -201,6 +215,7 @@ impl UserView {
             managed_fields: row.managed.as_ref().map(|managed| managed.fields.clone()),
             missing_at_source: row.managed.as_ref().and_then(|managed| managed.missing.then_some(true)),
             certificate_expires_ms: None,
+            stored_proxies: None,
             created_ms: row.created_ms,
             modified_ms: row.modified_ms,
             revision: user.revision.0,
@@ -208,7 +223,7 @@ impl UserView {
         })
     }
 
-    /// Builds the view with the groups of which the user is currently a member.
+    /// Builds the view with the groups of which the user is currently a member, and their stored proxies.
     pub(crate) fn with_groups(
         access: ReadAccess<'_, impl Read>,
         user: &StoredRecord<Users>,
@@ -220,6 +235,15 @@ impl UserView {
         });
         let ends = user.row.certificates.iter().filter_map(user::Certificate::not_after).min();
         let certificate_expires_ms = ends.map(|seconds| seconds.saturating_mul(1000));
-        Ok(Self { groups: Some(groups.collect()), certificate_expires_ms, ..Self::from_stored(user)? })
+        let mut proxies = Vec::new();
+        for linked in &user.row.certificates {
+            proxies.extend(access.proxy_expiry(user, linked)?.map(|expiry| StoredProxyView {
+                subject: linked.subject.clone(),
+                issuer: linked.issuer.clone(),
+                expires_ms: expiry.0,
+            }));
+        }
+        let stored_proxies = Some(proxies).filter(|proxies| !proxies.is_empty());
+        Ok(Self { groups: Some(groups.collect()), certificate_expires_ms, stored_proxies, ..Self::from_stored(user)? })
     }
 }

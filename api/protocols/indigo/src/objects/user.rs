@@ -1,6 +1,6 @@
 //! A user in INDIGO IAM's representation.
 
-use raft_store_core::{AbortError, Read, StoredRecord};
+use raft_store_core::{AbortError, Read, StoredRecord, Timestamp};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_identity::RecordKey as _;
@@ -235,7 +235,7 @@ pub(crate) struct CertificateObject {
     pub(crate) created: String,
     /// The time at which the certificate was last modified.
     pub(crate) last_modified: String,
-    /// Whether a proxy of the certificate was stored. It may have expired.
+    /// Whether the certificate has a stored proxy that may still be used.
     pub(crate) has_proxy_certificate: bool,
     /// The time at which that proxy expires.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -275,7 +275,7 @@ fn render_ssh_key(key: &SshKey) -> SshKeyObject {
     }
 }
 
-fn render_certificate(certificate: &Certificate) -> CertificateObject {
+fn render_certificate(certificate: &Certificate, proxy_expiry: Option<Timestamp>) -> CertificateObject {
     CertificateObject {
         primary: certificate.primary,
         subject_dn: certificate.subject.clone(),
@@ -284,9 +284,8 @@ fn render_certificate(certificate: &Certificate) -> CertificateObject {
         display: certificate.label.clone(),
         created: format_timestamp(certificate.created_ms),
         last_modified: format_timestamp(certificate.modified_ms),
-        has_proxy_certificate: certificate.proxy_expires_ms != 0,
-        proxy_expiration_time: (certificate.proxy_expires_ms != 0)
-            .then(|| format_timestamp(certificate.proxy_expires_ms)),
+        has_proxy_certificate: proxy_expiry.is_some(),
+        proxy_expiration_time: proxy_expiry.map(|expiry| format_timestamp(expiry.0)),
     }
 }
 
@@ -316,7 +315,11 @@ impl<R: Read> ObjectRenderer<'_, R> {
             service_account: row.service_account,
             affiliation: row.affiliation.clone(),
             labels: row.labels.iter().filter(|label| self.include.includes_label(label)).map(Into::into).collect(),
-            certificates: row.certificates.iter().map(render_certificate).collect(),
+            certificates: row
+                .certificates
+                .iter()
+                .map(|linked| Ok(render_certificate(linked, self.access.proxy_expiry(user, linked)?)))
+                .collect::<Result<_, AbortError>>()?,
             authorities: if self.include.authorities { self.list_authorities(user)? } else { Vec::new() },
             attributes: row
                 .attributes

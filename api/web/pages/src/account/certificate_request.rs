@@ -103,6 +103,10 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
             (PEM, "certificate-request-known")
         }
         Err(CertificateRequestError::TooMany) => (PEM, "certificate-request-too-many"),
+        Err(CertificateRequestError::CaCertificate) => (PEM, "certificate-request-ca"),
+        Err(CertificateRequestError::ProxyCertificate) => (PEM, "certificate-request-proxy"),
+        Err(CertificateRequestError::SimilarSubjectTaken) => (PEM, "certificate-request-similar"),
+        Err(CertificateRequestError::SubjectRequested) => (PEM, "certificate-request-requested"),
         Err(_) => (PEM, "certificate-request-taken"),
     };
     render(&request, FormErrors::single(field, lang.text(key))).await

@@ -1,7 +1,7 @@
 //! Redacts the audit events that mention an erased user.
 //!
 //! The event itself is kept, with its time and its position in the chain. Events about the user lose only the user's
-//! ID. Events caused by the user also lose the IP address, the certificate and the session.
+//! ID and the names of their certificate. Events caused by the user also lose the IP address and the session.
 
 use std::net::IpAddr;
 
@@ -43,6 +43,9 @@ pub(super) fn redact_body(body: &[u8], identifiers: &UserIdentifiers) -> Option<
     }
     if is_own && is_about {
         event.shift_remove("changes");
+    }
+    if is_about && let Some(changes) = event.get_mut("changes").and_then(Value::as_object_mut) {
+        changes.shift_remove("certificate");
     }
     if let Some(rejections) = event.get_mut("changes").and_then(|changes| changes.get_mut("refused")) {
         rejections.as_array_mut().into_iter().flatten().for_each(|rejection| redact_rejection(rejection, identifiers));

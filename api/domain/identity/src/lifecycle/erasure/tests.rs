@@ -164,6 +164,26 @@ fn events_mentioning(fixture: &TestRealm, user_id: UserId) -> Vec<(String, Value
 }
 
 #[test]
+fn event_that_another_actor_caused_loses_only_the_erased_users_certificate() {
+    let fixture = setup();
+    let chain = AuditChain::Realm("vo".to_owned());
+    let details = |subject| json!({ "request": "r", "certificate": { "subject": subject, "issuer": "CN=CA" } });
+    fixture.commit(|tx| {
+        for (user, subject) in [(MIRA, "CN=Robot of Mira"), (BERT, "CN=Robot of Bert")] {
+            let name = "certificate_request.reject";
+            event::record(tx, &chain, name, &user.to_string(), details(subject), &administrator()).unwrap();
+        }
+    });
+    erase_completely(&fixture, MIRA, PSEUDONYM);
+    let details_of = |user| {
+        let mut events = events_mentioning(&fixture, user).into_iter();
+        events.find(|(name, _)| name == "certificate_request.reject").unwrap().1["changes"].clone()
+    };
+    assert_eq!([PSEUDONYM, BERT].map(details_of), [json!({ "request": "r" }), details("CN=Robot of Bert")]);
+    assert!(!fixture.state_contains(b"Robot of Mira"));
+}
+
+#[test]
 fn the_state_reveals_neither_an_erased_user_nor_their_ip_address() {
     let fixture = setup();
     let traces = traces();

@@ -3,7 +3,8 @@
 //! [`X500Name`] cannot replace this parser, because it accepts escapes and characters that are rejected here, and
 //! decodes `#` values that the stored form keeps as written.
 
-use data_encoding::HEXLOWER;
+use aws_lc_rs::digest::{SHA256, digest};
+use data_encoding::{BASE64_NOPAD, HEXLOWER};
 use woad_attribute_certificates::X500Name;
 use x509_parser::der_parser::asn1_rs::{Any, Tag, ToDer};
 use x509_parser::prelude::X509Name;
@@ -135,6 +136,15 @@ impl DistinguishedName {
     #[must_use]
     pub fn to_openssl_form(&self) -> String {
         X500Name::parse(&self.0).map_or_else(|_| self.0.clone(), |name| name.to_string())
+    }
+
+    /// Returns a hash that is the same for names that differ only in letter case, as sites that map users by subject
+    /// may not tell them apart. It is an index key, so it must never change.
+    #[must_use]
+    pub fn caseless_key(&self) -> String {
+        // RFC 2253 writes some values, such as email addresses, in hexadecimal, where their case could not be folded.
+        let folded = crate::text::fold::word(&self.to_openssl_form());
+        BASE64_NOPAD.encode(digest(&SHA256, folded.as_bytes()).as_ref())
     }
 
     /// Returns the name with the ASN.1 string types that most CAs use. An attribute without an RFC 2253 keyword has its
@@ -395,6 +405,15 @@ mod tests {
         // Backslashes in a value are preserved, and so are values that are not strings.
         assert_eq!(normalise(r"CN=Bo\\x42,2.5.4.17=#130131"), r"CN=Bo\\x42,2.5.4.17=#0c0131");
         assert_eq!(normalise(r"CN=a\=#b,1.2.3=#0500"), r"CN=a=#b,1.2.3=#0500");
+    }
+
+    #[test]
+    fn caseless_key_is_stable_and_ignores_only_case() {
+        let key = |text: &str| DistinguishedName::parse_lenient(text).unwrap().caseless_key();
+        let expected = "scQ/RhD51iQtKSa6ceqQL6yK9zA0AXMRfjX8dMXQpBs";
+        assert_eq!(key("emailAddress=Z@Lab,CN=Žofie,C=CZ"), expected);
+        assert_eq!(key("/C=cz/CN=žOFIE/emailAddress=z@lab"), expected);
+        assert_ne!(key("/C=CZ/CN=Zofie/emailAddress=z@lab"), expected);
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! SAML identifiers that are written differently but denote the same user.
+//! SAML identifiers and certificate subjects that are written differently but denote the same user.
 //!
 //! A link keeps the spelling in which it was first received, and an index leads from the canonical form to every other
 //! spelling. Two accounts that already have equivalent identifiers therefore both stay reachable.
@@ -7,6 +7,7 @@ use raft_store_core::backfill::{self, IndexBackfill};
 use raft_store_core::{AbortError, ClusterLevel, Index, IndexId, Read as _, StoredRecord, View};
 use woad_saml::NameId;
 
+use super::distinguished_name::DistinguishedName;
 use super::lookup;
 use super::parts::LinkedIdentity;
 use super::record::{User, Users};
@@ -40,7 +41,13 @@ impl LinkedIdentity {
     }
 }
 
-/// The index of users by the canonical form of each SAML identifier that is stored in another form.
+/// Returns the index key of a certificate's subject. Its issuer is empty, which that of a SAML identifier never is.
+fn to_subject_key(realm: &RealmId, subject: &DistinguishedName) -> (RealmId, String, String) {
+    (realm.clone(), String::new(), subject.caseless_key())
+}
+
+/// The index of users by the canonical form of each SAML identifier that is stored in another form, and by the
+/// [caseless key](DistinguishedName::caseless_key) of each certificate's subject.
 #[derive(Clone, Copy, Debug)]
 pub struct UsersByCanonicalIdentity;
 
@@ -54,10 +61,33 @@ impl Index for UsersByCanonicalIdentity {
     fn keys((realm, _): &(RealmId, UserId), row: &User) -> Vec<Self::Key> {
         let canonical = row.linked.iter().filter_map(LinkedIdentity::to_canonical);
         let mut keys: Vec<_> = canonical.map(|identity| (realm.clone(), identity.issuer, identity.subject)).collect();
+        let subjects = row.certificates.iter().filter_map(|linked| DistinguishedName::parse(&linked.subject).ok());
+        keys.extend(subjects.map(|subject| to_subject_key(realm, &subject)));
         keys.sort();
         keys.dedup();
         keys
     }
+}
+
+fn is_index_complete(view: &View<'_>) -> Result<bool, AbortError> {
+    Ok(view.level() >= UsersByCanonicalIdentity::SINCE
+        && backfill::is_complete(view, &IndexBackfill::for_index::<UsersByCanonicalIdentity>())?)
+}
+
+/// Finds the users who have a certificate with this subject in any letter case. Finds none until the index is complete.
+///
+/// # Errors
+/// When storage fails.
+pub fn find_by_caseless_subject(
+    view: &View<'_>,
+    realm: &RealmId,
+    subject: &DistinguishedName,
+) -> Result<Vec<UserId>, AbortError> {
+    if !is_index_complete(view)? {
+        return Ok(Vec::new());
+    }
+    let users = view.page_index::<UsersByCanonicalIdentity>(&to_subject_key(realm, subject), None, MAX_SPELLINGS)?;
+    Ok(users.into_iter().filter(lookup::is_not_deleted).map(|user| user.key.1).collect())
 }
 
 /// Finds the users who have an identifier that is equivalent to this one, each with their own spelling of it. Until the
@@ -74,9 +104,7 @@ pub fn find_by_equivalent_identity(
     let key = canonicalise(identity);
     let mut users = Vec::from_iter(lookup::find_by_identity(view, realm, identity.identity_key())?);
     users.extend(lookup::find_by_identity(view, realm, key.clone())?);
-    if view.level() >= UsersByCanonicalIdentity::SINCE
-        && backfill::is_complete(view, &IndexBackfill::for_index::<UsersByCanonicalIdentity>())?
-    {
+    if is_index_complete(view)? {
         let prefix = (realm.clone(), key.1.clone(), key.2.clone());
         users.extend(view.page_index::<UsersByCanonicalIdentity>(&prefix, None, MAX_SPELLINGS)?);
     }

@@ -92,6 +92,8 @@ pub struct UnsealedProxy {
     pub pem: Zeroizing<String>,
     /// The subject of the user's certificate.
     pub identity: String,
+    /// The issuer of the user's certificate.
+    issuer: String,
     created_revision: u64,
 }
 
@@ -164,9 +166,11 @@ pub fn store(
         expires_ms: expires.0,
         created_revision: tx.revision().0,
     });
+    let changes =
+        json!({ "certificate": { "subject": linked.subject, "issuer": linked.issuer }, "expires_ms": expires.0 });
     let user = write_user(tx, key, row)?;
     save(tx, &user, proxies)?;
-    write_access.record_event(tx, "user.store_proxy", &id.to_string(), json!({ "expires_ms": expires.0 }))?;
+    write_access.record_event(tx, "user.store_proxy", &id.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -242,6 +246,7 @@ pub fn unseal_for_client(
         Ok(UnsealedProxy {
             pem: Zeroizing::new(pem),
             identity: proxy.subject,
+            issuer: proxy.issuer,
             created_revision: proxy.created_revision,
         })
     };
@@ -267,7 +272,8 @@ pub fn record_issue(
     if !load_usable(tx, &user)?.iter().any(|proxy| proxy.created_revision == used.created_revision) {
         return fail(StoredProxyError::NotFound);
     }
-    let changes = json!({ "client": client.id().as_str(), "serial": serial });
+    let certificate = json!({ "subject": used.identity, "issuer": used.issuer });
+    let changes = json!({ "certificate": certificate, "client": client.id().as_str(), "serial": serial });
     write_access.record_event(tx, "user.generate_proxy", &id.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }
