@@ -107,7 +107,7 @@ fn destructive_commands_look_up_the_target_before_confirming() {
 
     let node = FakeNode::with_response(204, "");
     assert_eq!(exit_code(&run(node.socket(), "client delete vo a/b --yes")), 0);
-    assert_eq!(node.requests(), ["DELETE /v1/realms/vo/clients/a%2Fb"]);
+    assert_eq!(node.requests(), ["GET /v1/realms/vo/hooks", "DELETE /v1/realms/vo/clients/a%2Fb"]);
 }
 
 #[test]

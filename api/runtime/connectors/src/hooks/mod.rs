@@ -139,7 +139,7 @@ impl HookClient {
                 }
                 // The browser has returned without completing the step.
                 (Some(HookVerdict::Redirect), Some(_)) => {
-                    rejection = Some((hook, HookRejection::Denied(String::new())))
+                    rejection = Some((hook, HookRejection::Denied(String::new())));
                 }
                 (Some(HookVerdict::Redirect), None) => rejection = Some((hook, HookRejection::BrowserRequired)),
                 (None, _) => rejection = rejection.or(Some((hook, HookRejection::Failed))),
