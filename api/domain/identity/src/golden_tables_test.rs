@@ -325,7 +325,7 @@ fn proxies_certificate_requests_and_user_views() {
     record!(lines, CertificateRequests, (vo(), crate::RequestId([3; 16])), {
         user: vec![1], subject: text("s"), issuer: text("i"), pem: text("p"), label: text("l"), notes: text("n"), created_ms: 7
     });
-    let view = session::UserView { user: vec![1], expires_ms: 2 };
+    let view = session::UserView { user: vec![1], expires_ms: 2, realm_revision: 3 };
     record!(lines, session::Sessions, (vo(), TokenHash::digest(b"s")), { user_view: Some(view), ..Default::default() });
     let end = (vo(), RoleHolder::User(USER), Transition::UserViewEnd(text("s")));
     record!(lines, ScheduledEvents, end, { due_ms: 1, created_revision: 0 });

@@ -296,6 +296,10 @@ pub struct UserView {
     /// The end of the view, cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub expires_ms: u64,
+    /// The revision of the realm's settings at the start. Any change of them ends the view, so that it can neither
+    /// exceed a lowered limit nor resume after views were turned off.
+    #[prost(uint64, tag = "3")]
+    pub realm_revision: u64,
 }
 
 impl UserView {

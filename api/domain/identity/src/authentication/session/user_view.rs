@@ -1,6 +1,6 @@
 //! Lets an administrator view a user's own pages, read-only and for a limited time (ADR 0079).
 
-use raft_store_core::{AbortError, Read, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, Table as _, Tx, TxDecision};
 use serde_json::json;
 
 use super::list::SessionId;
@@ -14,9 +14,6 @@ use crate::realms::realm;
 use crate::users::admin_role::RoleHolder;
 use crate::users::user;
 use crate::{TxResult, fail};
-
-/// How far the clock of the node that shows a view may be behind that of the node that started it.
-const CLOCK_SKEW_MS: u64 = 10_000;
 
 /// The realm does not allow the view, or the user does not exist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -58,20 +55,43 @@ pub(super) fn record_end(
     Ok(())
 }
 
+/// Records the end of all views of a user who is being deleted, because the deletion removes their schedule.
+pub(crate) fn end_all(tx: &mut Tx<'_>, realm: &RealmId, id: UserId) -> Result<(), AbortError> {
+    if tx.level() < ScheduledEvents::SINCE {
+        return Ok(());
+    }
+    for end in tx.unguarded().scan::<ScheduledEvents>(&(realm.clone(), RoleHolder::User(id)), None, usize::MAX)? {
+        if let Transition::UserViewEnd(session_id) = &end.key.2
+            && tx.delete::<ScheduledEvents>(&end.key)?
+        {
+            let changes = json!({ "viewer_session": session_id, "ends_ms": end.row.due_ms.min(tx.now().0) });
+            let system = Caller::system();
+            WriteAccess::from_verified_secret(realm, &system).record_event(
+                tx,
+                "user.view_stop",
+                &id.to_string(),
+                changes,
+            )?;
+        }
+    }
+    Ok(())
+}
+
 /// Starts a view in the caller's session, for as long as the realm allows.
 ///
 /// # Errors
 /// Inner error: see [`UserViewError`]. Outer error: the caller may not view this user, or storage fails.
 pub fn start(tx: &mut Tx<'_>, realm: &RealmId, id: UserId, caller: &Caller) -> TxResult<(), UserViewError> {
     let write_access = access::authorize_user_view(tx, realm, caller, id)?;
-    let minutes = realm::get(tx, realm)?.map_or(0, |realm| realm.row.view_as_user_minutes);
+    let (minutes, realm_revision) =
+        realm::get(tx, realm)?.map_or((0, 0), |realm| (realm.row.view_as_user_minutes, realm.revision.0));
     let Some(session) = load_session(tx, realm, caller)?.filter(|_| minutes != 0) else { return fail(UserViewError) };
     if user::get(tx, realm, id)?.is_none() {
         return fail(UserViewError);
     }
     record_end(tx, (realm, session.hash()), session.record(), &write_access)?;
     let (expires_ms, session_id) = (tx.now().plus_ms(u64::from(minutes) * 60_000).0, session.id().to_string());
-    store(tx, realm, &session, Some(UserView { user: id.0.to_vec(), expires_ms }))?;
+    store(tx, realm, &session, Some(UserView { user: id.0.to_vec(), expires_ms, realm_revision }))?;
     let end = ScheduledEvent { due_ms: expires_ms, created_revision: 0 };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ScheduledEvents>(to_schedule_key(realm, id, &session_id), end)?;
@@ -105,9 +125,8 @@ pub fn resolve(read: &impl Read, session: &LiveSession) -> Result<Option<LiveSes
         return Ok(None);
     };
     let id = view.user_id()?;
-    let minutes = realm::get(read, realm)?.map_or(0, |realm| realm.row.view_as_user_minutes);
-    let exceeds_limit = view.expires_ms > read.now().plus_ms(u64::from(minutes) * 60_000 + CLOCK_SKEW_MS).0;
-    if exceeds_limit || !access::can_view_user(read, realm, &Caller::session(session, None, ""), id)? {
+    let has_realm_changed = realm::get(read, realm)?.is_none_or(|realm| realm.revision.0 != view.realm_revision);
+    if has_realm_changed || !access::can_view_user(read, realm, &Caller::session(session, None, ""), id)? {
         return Ok(None);
     }
     user::get(read, realm, id)?

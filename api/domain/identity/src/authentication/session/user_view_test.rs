@@ -9,7 +9,7 @@ use crate::Caller;
 use crate::events::schedule::ScheduleCursor;
 use crate::ids::UserId;
 use crate::opaque_token::TokenHash;
-use crate::realms::realm::{self, Settings};
+use crate::realms::realm::{self, RealmPatch, Settings, SettingsPatch};
 use crate::testing::{TestRealm, new_realm, root, vo};
 use crate::users::user::{self, Authority};
 
@@ -81,16 +81,36 @@ fn abandoned_view_ends_in_the_audit_log_at_its_time_limit() {
 
 #[test]
 fn view_that_ends_early_is_recorded_then_and_not_again() {
-    for ending in ["stop", "sign out", "revoke"] {
+    for ending in ["stop", "sign out", "revoke", "delete"] {
         let (fixture, session, caller) = start_view();
         fixture.advance_seconds(60);
         match ending {
             "stop" => assert_eq!(fixture.transact(|tx| user_view::stop(tx, &vo(), &caller)), Ok(MIRA)),
             "sign out" => fixture.transact(|tx| sign_out(tx, &vo(), session.hash(), &caller)).unwrap(),
+            "delete" => fixture.transact(|tx| user::delete(tx, &vo(), MIRA, &root())).unwrap(),
             _ => assert_eq!(fixture.store.run(|tx| revoke_all_access(tx, &vo(), ADA, &root())).unwrap(), 1),
         }
         fixture.advance_seconds(LIMIT_SECONDS);
         run_schedule(&fixture);
         assert_eq!(list_durations(&fixture), [60], "{ending}");
+    }
+}
+
+#[test]
+fn view_does_not_resume_when_views_are_turned_on_again() {
+    let (fixture, session, _) = start_view();
+    let is_viewing = || {
+        let resolved = fixture.store.with_view(|view| {
+            let session = super::validate(view, &vo(), session.hash())?.unwrap();
+            user_view::resolve(view, &session)
+        });
+        resolved.unwrap().is_some()
+    };
+    assert!(is_viewing());
+    for minutes in [0, 5] {
+        let settings = SettingsPatch { view_as_user_minutes: Some(minutes), ..SettingsPatch::default() };
+        let patch = RealmPatch { settings, ..RealmPatch::default() };
+        fixture.transact(|tx| realm::update(tx, &vo(), &patch, None, &root())).unwrap();
+        assert!(!is_viewing(), "{minutes}");
     }
 }

@@ -7,6 +7,7 @@ use super::revoke_access::revoke_access;
 use super::update::remove_unused_email_sets;
 use super::{administrators, lookup, status};
 use crate::access::{self, Caller, Permission};
+use crate::authentication::session::user_view;
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
 use crate::lifecycle::erasure;
@@ -61,6 +62,7 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: UserId, caller: &Caller) -> 
     // Cannot fail with `DuplicateKeyError`: a tombstone has neither a name nor an identity.
     let _ = tx.put::<Users>(stored.key, tombstone)?;
     remove_unused_email_sets(tx, realm, &stored.row)?;
+    user_view::end_all(tx, realm, id)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -115,6 +117,7 @@ pub(crate) fn write_tombstone(tx: &mut Tx<'_>, user: &StoredRecord<Users>) -> Re
         ..User::default()
     };
     revoke_access(tx, &user.key)?;
+    user_view::end_all(tx, &user.key.0, user.key.1)?;
     // Cannot fail with `DuplicateKeyError`: a tombstone has neither a name nor an identity.
     let _ = tx.put::<Users>(user.key.clone(), row)?;
     Ok(())
