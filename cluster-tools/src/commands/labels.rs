@@ -14,7 +14,8 @@ pub(crate) fn format_labels(object: &Value, list_key: &str) -> Vec<String> {
         let value = text_field(label, "value");
         let prefix = if prefix.is_empty() { prefix } else { format!("{prefix}/") };
         let value = if value.is_empty() { value } else { format!("={value}") };
-        format!("{prefix}{name}{value}")
+        let mark = if label.get("self_entered") == Some(&Value::Bool(true)) { " (self-entered)" } else { "" };
+        format!("{prefix}{name}{value}{mark}")
     };
     array_field(object, list_key).iter().map(format_label).collect()
 }
@@ -27,7 +28,7 @@ pub(crate) fn qualified_name(label: &Label) -> String {
 /// Parses `NAME=VALUE`.
 pub(crate) fn parse_attribute(text: &str) -> Result<Attribute, String> {
     let (name, value) = text.split_once('=').filter(|(name, _)| !name.is_empty()).ok_or("expected NAME=VALUE")?;
-    Ok(Attribute { name: name.to_owned(), value: value.to_owned() })
+    Ok(Attribute { name: name.to_owned(), value: value.to_owned(), self_entered: false })
 }
 
 /// Parses `[PREFIX/]NAME[=VALUE]`.

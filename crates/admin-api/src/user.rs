@@ -52,7 +52,14 @@ parts! {
     /// A role or an entitlement.
     Role { value: String, kind: String, display: String, primary: bool, }
     /// An attribute: a name and a value.
-    Attribute { name: String, value: String, }
+    Attribute {
+        name: String,
+        value: String,
+        /// Whether the user has entered the value, so that it grants nothing. An administrator confirms it by sending
+        /// it without this mark. A group's attribute cannot have the mark.
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        self_entered: bool,
+    }
     /// A label, identified by its prefix and name.
     Label {
         prefix: String,

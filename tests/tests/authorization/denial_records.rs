@@ -17,7 +17,7 @@ fn list_denials(fixture: &ExtensionFixture) -> Result<Vec<Value>> {
         for mut entry in event["event"]["changes"]["refused"].as_array().cloned().unwrap_or_default() {
             if let Some(entry) = entry.as_object_mut().filter(|entry| entry.contains_key("reason")) {
                 ensure!(entry["subject"] == fixture.mira.id.as_str());
-                entry.retain(|name, _| ["reason", "rule", "rule_client", "hook"].contains(&name.as_str()));
+                entry.retain(|name, _| ["reason", "rule", "rule_client", "hook", "client"].contains(&name.as_str()));
                 denials.push(entry.clone().into());
             }
         }
@@ -53,11 +53,11 @@ async fn denial_without_a_page_is_counted_and_audited_with_its_rule_or_hook() ->
     ensure!(metrics.contains("woad_sign_in_rule_denials_total{realm=\"main\"} 3\n"), "{metrics}");
 
     let expected = [
-        json!({ "reason": "denied_by_rule", "rule": "silent", "rule_client": "wiki" }),
-        json!({ "reason": "denied_by_rule", "rule": "silent-mfa", "rule_client": "wiki" }),
-        json!({ "reason": "denied_by_rule", "rule": "strong" }),
-        json!({ "reason": "denied_by_hook", "hook": "billing" }),
-        json!({ "reason": "hook_failed", "hook": "billing" }),
+        json!({ "client": "wiki", "reason": "denied_by_rule", "rule": "silent", "rule_client": "wiki" }),
+        json!({ "client": "wiki", "reason": "denied_by_rule", "rule": "silent-mfa", "rule_client": "wiki" }),
+        json!({ "client": "wiki", "reason": "denied_by_rule", "rule": "strong" }),
+        json!({ "client": "wiki", "reason": "denied_by_hook", "hook": "billing" }),
+        json!({ "client": "wiki", "reason": "hook_failed", "hook": "billing" }),
     ];
     let find_all = async || list_denials(&fixture).ok().filter(|denials| denials.len() >= expected.len());
     let (denials, _) = eventually("the denials are audited", TIMEOUT, find_all).await?;

@@ -2,6 +2,7 @@
 
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
+use woad_tests::BrowserPage;
 
 use crate::extension_fixture::{ExtensionFixture, SCOPE, expect_page, has_session};
 use crate::fixture::decode_claims;
@@ -165,7 +166,8 @@ async fn user_cannot_avoid_a_rule_by_entering_or_editing_its_attribute() -> Resu
     ensure!(fixture.woadctl("user show main mira")?.contains("left") && fixture.explain_mira()?["verdict"] == "issued");
 
     fixture.woadctl("user attribute set main mira status=left")?;
-    browser.submit(&form.clone().with("attribute:status", "active")).await?;
+    let current = browser.open("/account/profile").await?.form("attribute:status")?;
+    expect_page(&browser.submit(&current.with("attribute:status", "active")).await?, 403, "only an administrator")?;
     fixture.refresh(&tokens).await?.expect_status(400)?;
     fixture.wait_for_output("user sign-in list main mira", "rule").await?;
 
@@ -192,6 +194,115 @@ async fn documented_test_for_a_path_scope_covers_every_path() -> Result<()> {
     for (scope, is_denied) in [("openid", false), ("openid storage.modify:/cms", true)] {
         let result = fixture.wiki.sign_in(&mut fixture.browser(), fixture.endpoint(), &fixture.mira, scope).await;
         ensure!(result.is_err() == is_denied, "{scope}");
+    }
+    fixture.base.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn self_entered_value_is_marked_also_after_an_import_until_an_administrator_sets_it() -> Result<()> {
+    let fixture = ExtensionFixture::new().await?;
+    fixture.woadctl("realm update main --editable-fields attribute:training")?;
+    fixture.set_rule("untrained --client wiki --action deny", "'passed' not in attributes.training")?;
+    let mut browser = fixture.browser();
+    let page = browser.open("/account/profile").await?;
+    let form = browser.log_in(page, "mira", &fixture.mira.password).await?.form("attribute:training")?;
+    browser.submit(&form.with("attribute:training", "passed")).await?;
+    let is_admitted = |user: &str| {
+        let trial = fixture.woadctl(&format!("sign-in-rule try main --client wiki --user {user}"));
+        trial.map(|trial| trial.contains("outcome: allow"))
+    };
+    ensure!(
+        fixture.woadctl("user show main mira")?.contains("training=passed (self-entered)") && !is_admitted("mira")?
+    );
+
+    let export = fixture.dir.path().join("users.jsonl");
+    fixture.woadctl(&format!("export --realm main --out {}", export.display()))?;
+    let lines = std::fs::read_to_string(&export)?;
+    let copy = lines.replace(&fixture.mira.id, "01890a5d-ac96-474b-bcce-b302099a8057").replace("mira", "copy");
+    fixture.woadctl(&format!("import --realm main --file {}", fixture.write_file("copy.jsonl", &copy)?.display()))?;
+    ensure!(!is_admitted("copy")?);
+
+    let attributes = &fixture.admin_request("GET", "/users/name:mira", &Value::Null).await?.json()?["attributes"];
+    fixture
+        .admin_request("PATCH", "/users/name:mira", &json!({ "attributes": attributes }))
+        .await?
+        .expect_status(200)?;
+    ensure!(!is_admitted("mira")?, "sending the record back confirms nothing");
+    let group = json!({ "full_name": "lab", "attributes": attributes });
+    ensure!(fixture.admin_request("POST", "/groups", &group).await?.body.contains("only a user's attribute"));
+    fixture.woadctl("user update main mira --attribute training=passed")?;
+    ensure!(is_admitted("mira")? && !fixture.woadctl("user show main mira")?.contains("self-entered"));
+    fixture.base.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn denied_user_changes_nothing_unless_a_second_factor_could_admit_them() -> Result<()> {
+    let fixture = ExtensionFixture::new().await?;
+    fixture.set_rule("closed --action deny --message Closed", "true")?;
+    let set_password = async |is_temporary: bool| {
+        let body = json!({ "password": fixture.mira.password, "temporary": is_temporary });
+        ensure!(fixture.admin_request("PUT", "/users/name:mira/password", &body).await?.status < 300);
+        Ok(())
+    };
+    set_password(true).await?;
+    expect_page(&fixture.visit(&fixture.mira).await?.1, 403, "Closed")?;
+    set_password(false).await?;
+    fixture
+        .admin_request("PATCH", "", &json!({ "settings": { "second_factor_for": "everybody" } }))
+        .await?
+        .expect_status(200)?;
+    expect_page(&fixture.visit(&fixture.mira).await?.1, 403, "Closed")?;
+
+    fixture.set_rule("step-up --action require-mfa --position 1", "amr | length < 2")?;
+    expect_page(&fixture.visit(&fixture.mira).await?.1, 403, "Closed")?;
+
+    fixture.woadctl("sign-in-rule delete main step-up --yes")?;
+    for condition in ["'pop' not in amr", "'mfa' not in amr"] {
+        fixture.set_rule("closed --action deny", condition)?;
+        let (_, page) = fixture.visit(&fixture.mira).await?;
+        ensure!(matches!(&page, BrowserPage::Rendered { path, .. } if path == "/login/factor/new"), "{page:?}");
+    }
+    fixture.base.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn first_factor_that_a_rule_requires_needs_the_emailed_link() -> Result<()> {
+    let fixture = ExtensionFixture::new().await?;
+    let scope = "openid iam:self.write";
+    let client = json!({ "scope": format!("{SCOPE} iam:self.write") });
+    fixture.admin_request("PATCH", "/clients/wiki", &client).await?.expect_status(200)?;
+    let tokens = fixture.wiki.sign_in(&mut fixture.browser(), fixture.endpoint(), &fixture.mira, scope).await?;
+    let add_secret = async || {
+        let request = fixture.endpoint().request(http::Method::PUT, "/iam/authenticator-app/add-secret");
+        fixture.endpoint().send(request.bearer_auth(&tokens.access_token)).await
+    };
+    fixture.set_rule("strong --action require-mfa", "true")?;
+    for (language, needs_link) in [("", false), ("en", true)] {
+        let settings = json!({ "settings": { "mail_language": language } });
+        fixture.admin_request("PATCH", "", &settings).await?.expect_status(200)?;
+        assert_eq!(fixture.visit(&fixture.mira).await?.1.response()?.body.contains("Send the link"), needs_link);
+        add_secret().await?.expect_status(if needs_link { 403 } else { 200 })?;
+    }
+
+    fixture.woadctl("sign-in-rule delete main strong --yes")?;
+    fixture.woadctl("user grant main mira administrator")?;
+    fixture.assert_woadctl_fails("sign-in-rule set main strong --action require-mfa --if true", "none has a second")?;
+    fixture.base.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn password_grant_asks_the_hook_whose_attribute_makes_a_rule_require_mfa() -> Result<()> {
+    let fixture = ExtensionFixture::new().await?;
+    let client = json!({ "client_name": "Tool", "grant_types": ["password"], "scope": "openid" });
+    let body = json!({ "client_id": "tool", "client": client });
+    let tool = fixture.realm.create_client_from(&fixture.cluster.nodes[0].admin, &body).await?;
+    fixture.woadctl("user attribute set main mira risk=high")?;
+    fixture.set_rule("risky --action require-mfa", "'high' in attributes.risk")?;
+    let hook = fixture.start_hook("risk", "--point sign-in --attribute risk", std::time::Duration::ZERO).await?;
+    let form = [("grant_type", "password"), ("username", "mira"), ("password", &fixture.mira.password)];
+    for (risk, status) in [("high", 400), ("low", 200)] {
+        hook.respond_with(200, &json!({ "decision": "allow", "attributes": { "risk": risk } }));
+        fixture.endpoint().post_as_client("/token", &tool, &form).await?.expect_status(status)?;
     }
     fixture.base.cluster.finish().await
 }

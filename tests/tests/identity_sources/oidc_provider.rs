@@ -345,3 +345,18 @@ async fn too_many_attributes_from_registration_hooks_are_a_failure_and_leave_no_
     provider.sign_in(&fixture, "op", &mira_claims()).await?;
     fixture.cluster.finish().await
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn attribute_from_a_provider_counts_for_rules_even_if_the_user_entered_it_first() -> Result<()> {
+    let (fixture, provider) = start_with_provider(&json!({ "attributes": "status=st" })).await?;
+    fixture.woadctl("realm update main --editable-fields attribute:status")?;
+    let rules = json!({ "rules": [{ "name": "left", "condition": "'left' in attributes.status", "action": "deny" }] });
+    fixture.call("PUT", "/sign-in-rules", &rules).await?.expect_status(200)?;
+    let (mut browser, _) = provider.log_in(&fixture, "op", &mira_claims()).await?;
+    let form = browser.open("/account/profile").await?.form("attribute:status")?;
+    browser.submit(&form.with("attribute:status", "left")).await?;
+    ensure!(fixture.get_user("mira").await?["attributes"][0]["self_entered"] == true);
+    let (browser, page) = provider.log_in(&fixture, "op", &merge(&mira_claims(), &json!({ "st": "left" }))).await?;
+    ensure!(!has_session(&browser) && page_contains(&page, "Access denied"), "{page:?}");
+    fixture.cluster.finish().await
+}

@@ -171,3 +171,17 @@ async fn configured_idp_hint_is_sent_to_the_online_ca() -> Result<()> {
     ensure!(redirect.parameter("idphint") == hint, "{redirect:?}");
     fixture.cluster.finish().await
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn subject_of_another_account_is_not_linked() -> Result<()> {
+    let dir = create_cas()?;
+    let (fixture, ca, mut browser) = start_signed_in(dir.path(), &json!({})).await?;
+    TestUser::create(fixture.admin(), &fixture.realm, "bob").await?;
+    fixture.woadctl("user certificate add main bob --subject CN=bob,DC=test --issuer CN=Other,DC=test")?;
+    for subject in ["CN=bob,DC=test", "CN=Bob,DC=test"] {
+        let page = obtain_certificate(&ca, dir.path(), &mut browser, subject, TRUSTED).await?;
+        ensure!(page_contains(&page, "No certificate was linked"), "{subject}: {page:?}");
+    }
+    assert_eq!(fixture.cluster.nodes[0].log().matches("another account has this identity").count(), 2);
+    fixture.cluster.finish().await
+}

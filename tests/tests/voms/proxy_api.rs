@@ -294,6 +294,10 @@ async fn scim_and_woadctl_show_a_stored_proxy_only_while_it_is_usable() -> Resul
     let output = grid.woadctl("user show alice")?;
     ensure!(output.contains(&format!("{ALICE} (issuer {CA}) until 2")), "{output}");
 
+    for (seconds, is_shown) in [(0, false), (3600, true)] {
+        grid.update_settings(&json!({ "proxy_certificate_seconds": seconds })).await?;
+        ensure!(load_certificate().await?["hasProxyCertificate"] == is_shown);
+    }
     for command in ["suspend", "resume"] {
         grid.woadctl(&format!("user {command} alice"))?;
     }

@@ -234,9 +234,13 @@ fn build_patch(
         let is_local = |attribute: &&user::Attribute| {
             attribute.provenance != UPSTREAM.to_stored() && upstream.iter().all(|other| other.name != attribute.name)
         };
-        let merged: Vec<_> = row.attributes.iter().filter(is_local).chain(upstream).cloned().collect();
-        let is_same =
-            |new: &user::Attribute| row.attributes.iter().any(|old| (&old.name, &old.value) == (&new.name, &new.value));
+        // The source's value confirms the same value that the user has entered.
+        let confirmed = upstream.iter().map(|new| user::Attribute { provenance: UPSTREAM.to_stored(), ..new.clone() });
+        let merged: Vec<_> = row.attributes.iter().filter(is_local).cloned().chain(confirmed).collect();
+        let is_same = |new: &user::Attribute| {
+            let same_value = row.attributes.iter().find(|old| (&old.name, &old.value) == (&new.name, &new.value));
+            same_value.is_some_and(|old| old.is_self_entered() == new.is_self_entered())
+        };
         patch.attributes = (merged.len() != row.attributes.len() || !merged.iter().all(is_same)).then_some(merged);
     }
     let Some(profile) = &user.profile else { return Ok(patch) };

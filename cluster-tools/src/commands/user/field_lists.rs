@@ -16,8 +16,10 @@ pub(super) struct ListField {
     columns: &'static [(&'static str, &'static str)],
 }
 
-pub(super) const ATTRIBUTES: ListField =
-    ListField { name: "attributes", columns: &[("NAME", "name"), ("VALUE", "value")] };
+pub(super) const ATTRIBUTES: ListField = ListField {
+    name: "attributes",
+    columns: &[("NAME", "name"), ("VALUE", "value"), ("SELF-ENTERED", "self_entered")],
+};
 pub(super) const LABELS: ListField =
     ListField { name: "labels", columns: &[("PREFIX", "prefix"), ("NAME", "name"), ("VALUE", "value")] };
 pub(super) const CERTIFICATES: ListField = ListField {

@@ -127,14 +127,17 @@ impl<R: Read> ReadAccess<'_, R> {
         Ok(self.filter_users(holders.into_iter().map(|(user, _)| user)).collect())
     }
 
-    /// Returns the expiry of the stored proxy of a user's certificate, if it has one that may still be used.
+    /// Returns the expiry of the stored proxy of a user's certificate, if it has one that may still be used and the
+    /// realm issues proxies.
     pub fn proxy_expiry(
         self,
         user: &StoredRecord<Users>,
         certificate: &user::Certificate,
     ) -> Result<Option<Timestamp>, AbortError> {
-        Ok(user::stored_proxy::is_usable(self.read, user, certificate)?
-            .then_some(Timestamp(certificate.proxy_expires_ms)))
+        let is_usable = user::stored_proxy::is_usable(self.read, user, certificate)?
+            && crate::realms::realm::get(self.read, &user.key.0)?
+                .is_some_and(|realm| realm.row.proxy_certificate_seconds != 0);
+        Ok(is_usable.then_some(Timestamp(certificate.proxy_expires_ms)))
     }
 
     /// Returns the administrators who may sign in.

@@ -9,7 +9,7 @@ use woad_identity::RecordKey as _;
 use woad_identity::access::ReadAccess;
 use woad_identity::users::user::{self, User, UserPatch, UserStatus, Users};
 
-use super::parts::{RecordPart, to_api_part, to_record_parts};
+use super::parts::{RecordPart, to_api_part, to_record_parts, to_user_attribute};
 
 /// Builds a domain patch that changes only the fields present in the body.
 pub(crate) fn build_patch(fields: &UserFields) -> UserPatch {
@@ -31,7 +31,7 @@ pub(crate) fn build_patch(fields: &UserFields) -> UserPatch {
         addresses: fields.addresses.as_deref().map(to_record_parts),
         photos: fields.photos.as_deref().map(to_record_parts),
         external_id: fields.external_id,
-        attributes: fields.attributes.as_deref().map(to_record_parts),
+        attributes: fields.attributes.map(|attributes| attributes.iter().map(to_user_attribute).collect()),
         labels: fields.labels.as_deref().map(to_record_parts),
         service_account: fields.service_account,
         affiliation: fields.affiliation,

@@ -1,7 +1,7 @@
 //! Converts the parts of a user record, such as names and addresses, between API types and domain types.
 
 use woad_admin_api::{JsonObject, user as wire};
-use woad_identity::users::user;
+use woad_identity::users::user::{self, Provenance};
 
 /// An API type that has a counterpart in the domain's records.
 pub(crate) trait RecordPart: Sized {
@@ -37,8 +37,26 @@ impl_record_part! {
     Address: PostalAddress { formatted street locality region postal_code country kind primary }
     Enterprise: EnterpriseAttributes { employee_number cost_center organization division department manager manager_name }
     Role: ExternalRole { value kind display primary }
-    Attribute: Attribute { name value; provenance }
     Label: Label { prefix name value }
+}
+
+impl RecordPart for wire::Attribute {
+    type Record = user::Attribute;
+
+    fn from_record(record: &Self::Record) -> Self {
+        Self { name: record.name.clone(), value: record.value.clone(), self_entered: record.is_self_entered() }
+    }
+
+    fn to_record(&self) -> Self::Record {
+        let provenance = if self.self_entered { Provenance::SelfService.to_stored() } else { 0 };
+        user::Attribute { name: self.name.clone(), value: self.value.clone(), provenance }
+    }
+}
+
+/// Converts a user's attribute in a request body. Unless it is marked as self-entered, it confirms the value.
+pub(super) fn to_user_attribute(JsonObject(attribute): &JsonObject<wire::Attribute>) -> user::Attribute {
+    let provenance = if attribute.self_entered { Provenance::SelfService } else { Provenance::Administrator };
+    user::Attribute { provenance: provenance.to_stored(), ..attribute.to_record() }
 }
 
 /// Converts a part of a record to its API type.

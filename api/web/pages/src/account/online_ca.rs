@@ -85,7 +85,7 @@ async fn link_and_store(
     let (realm, id, caller) = (&request.page.call.realm, request.user_id(), &request.caller);
     let stored = request.transact(|tx| {
         access::authorize_new_credential(tx, &realm.key, caller, id)?;
-        if let Err(error) = user::link_own_certificate(tx, &realm.key, id, &proxy.identity, caller)?.into_inner() {
+        if let Err(error) = user::link_issued_certificate(tx, &realm.key, id, &proxy.identity, caller)?.into_inner() {
             return Ok(TxDecision::NoWrite(Err(error.to_string())));
         }
         let stored = stored_proxy::store(tx, realm, id, (&proxy.identity, &proxy.pem, proxy.expires), caller)?;

@@ -5,12 +5,13 @@
 
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{AbortError, TxDecision};
+use raft_store_core::{AbortError, TxDecision, View};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services};
 use woad_identity::RecordKey as _;
+use woad_identity::access::Permission;
 use woad_identity::realms::realm::{self, EditableField, FieldRequirement, ProfileField, ProfileFields, Realm};
-use woad_identity::users::user::{self, NameParts, Provenance, UpdateUserError, User, UserPatch};
+use woad_identity::users::user::{self, Attribute, NameParts, Provenance, UpdateUserError, User, UserPatch};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::field_change::FieldChange;
 
@@ -135,6 +136,30 @@ fn build_patch(lang: Lang, form: &Form, realm: &Realm, user: &User) -> Result<Us
     if errors.is_empty() { Ok(patch) } else { Err(errors) }
 }
 
+/// Returns an error for each changed attribute that a sign-in rule protects from this user.
+fn find_locked_attributes(
+    request: &AuthenticatedRequest,
+    view: &View<'_>,
+    patch: &UserPatch,
+) -> Result<FormErrors, AbortError> {
+    let (user, mut errors) = (request.session.user(), FormErrors::empty());
+    let Some(new) = &patch.attributes else { return Ok(errors) };
+    for field in ProfileFormField::list_editable(&request.page.call.realm.row) {
+        let ProfileFormField::Configured(configured, _) = &field else { continue };
+        let is_changed = |old: &Attribute| {
+            configured.attribute() == Some(&old.name)
+                && !new.iter().any(|new| (&new.name, &new.value) == (&old.name, &old.value))
+        };
+        let others: Vec<_> = user.row.attributes.iter().filter(|old| !is_changed(old)).cloned().collect();
+        if user::replaces_rule_attribute(view, user, &others)?
+            && !request.has_permission(view, Permission::Administer)?
+        {
+            errors.push(field.name().to_owned(), request.lang().text("profile-attribute-locked"));
+        }
+    }
+    Ok(errors)
+}
+
 /// Builds a field's input with the stored value or, if the user edited it, with their entry. After a conflict, the user
 /// has been shown the other value and decides knowing it.
 fn build_input(request: &AuthenticatedRequest, field: &ProfileFormField) -> FormInput {
@@ -194,6 +219,10 @@ pub(crate) async fn change_profile(services: Services, call: PageCall) -> Result
         Ok(patch) => patch,
         Err(errors) => return render(&request, StatusCode::BAD_REQUEST, None, errors).await,
     };
+    let locked = request.read(|view| find_locked_attributes(&request, view, &patch)).await?;
+    if !locked.is_empty() {
+        return render(&request, StatusCode::FORBIDDEN, None, locked).await;
+    }
     let result = request.transact(|tx| {
         let Some(realm) = realm::get(tx, request.realm())? else {
             return Ok::<_, AbortError>(TxDecision::NoWrite(Err(UpdateUserError::NotFound)));

@@ -233,6 +233,7 @@ user-revoke-access = { $application } den Zugriff entziehen
 user-emails = Gesendete E-Mails
 user-emails-none = Keine aktuellen E-Mails.
 user-attributes = Attribute
+user-attribute-self-entered = Selbst eingegeben und nicht bestätigt
 user-labels = Etiketten
 user-remove-note = { $name } entfernen
 user-account = Konto

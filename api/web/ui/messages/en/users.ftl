@@ -233,6 +233,7 @@ user-revoke-access = Revoke access of { $application }
 user-emails = Emails sent
 user-emails-none = No recent emails.
 user-attributes = Attributes
+user-attribute-self-entered = Entered by the user, and not confirmed
 user-labels = Labels
 user-remove-note = Remove { $name }
 user-account = Account

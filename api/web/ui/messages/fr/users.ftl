@@ -233,6 +233,7 @@ user-revoke-access = Retirer l’accès à { $application }
 user-emails = E-mails envoyés
 user-emails-none = Aucun e-mail récent.
 user-attributes = Attributs
+user-attribute-self-entered = Saisi par l’utilisateur, non confirmé
 user-labels = Étiquettes
 user-remove-note = Retirer { $name }
 user-account = Compte

@@ -230,6 +230,7 @@ user-revoke-access = Revoca l’accesso a { $application }
 user-emails = E-mail inviate
 user-emails-none = Nessuna e-mail recente.
 user-attributes = Attributi
+user-attribute-self-entered = Inserito dall’utente, non confermato
 user-labels = Etichette
 user-remove-note = Rimuovi { $name }
 user-account = Account

@@ -15,8 +15,10 @@ use super::verify::{VerifyFactorError, verify_code};
 use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::authentication::password::Passwords;
 use crate::authentication::session::{self, LiveSession};
+use crate::authentication::sign_in_rule;
 use crate::opaque_token::TokenHash;
 use crate::realms::realm::Realms;
+use crate::tokens::token::UserAuthentication;
 use crate::users::user::{self, Users};
 use crate::{RecordKey as _, TxResult, fail};
 
@@ -102,8 +104,10 @@ impl<'a> FactorOwner<'a> {
         read: &impl Read,
         realm: &StoredRecord<Realms>,
     ) -> Result<Option<ChangeFactorError>, AbortError> {
-        let needs_email =
-            first_factor_needs_email(&realm.row, &self.user) && is_required(read, &realm.row, &self.user)?;
+        let subject = UserAuthentication::with_password(self.user.key.1, false);
+        let needs_email = first_factor_needs_email(&realm.row, &self.user)
+            && (is_required(read, &realm.row, &self.user)?
+                || sign_in_rule::requires_second_factor(read, realm, subject)?);
         let reasons = [
             (!is_available(read), ChangeFactorError::UpgradeNotFinalised),
             (self.factors.app.is_some(), ChangeFactorError::AppAlreadyExists),

@@ -25,8 +25,8 @@ pub fn store_attributes(
     let provenance = Provenance::Provisioning;
     let mut attributes = stored.row.attributes.clone();
     for (name, value) in changes {
-        let is_trusted = |old: &Attribute| old.provenance != Provenance::SelfService.to_stored();
-        let is_current = |old: &Attribute| old.name == *name && Some(&old.value) == value.as_ref() && is_trusted(old);
+        let is_current =
+            |old: &Attribute| old.name == *name && Some(&old.value) == value.as_ref() && !old.is_self_entered();
         if !attributes.iter().any(is_current) {
             attributes.retain(|old| old.name != *name);
             attributes.extend(value.clone().map(|value| Attribute {

@@ -14,9 +14,11 @@ use crate::access::{Caller, WriteAccess};
 use crate::authentication::continuation::{self, ContinuationKind};
 use crate::authentication::factor::{self, AddFactorError, FirstFactorOptions, NewPasskey, RecoveryCodes, TotpSecret};
 use crate::authentication::session::{Amr, AuthenticationEvidence};
+use crate::authentication::sign_in_rule;
 use crate::opaque_token::TokenHash;
 use crate::realms::realm::Realms;
 use crate::text::mailbox;
+use crate::tokens::token::UserAuthentication;
 use crate::users::access_blocker::AccessBlocker;
 use crate::{RecordKey as _, TxResult, fail};
 
@@ -58,11 +60,13 @@ pub fn needs_email_confirmation(
 ) -> Result<bool, AbortError> {
     let user = &pending.user;
     let record = &pending.record;
+    let subject = UserAuthentication { user: user.id(), amr: &record.methods()?, upstream_acr: record.upstream_acr() };
     Ok(pending.required_action == Some(AccessBlocker::FactorMissing)
         && !record.email_confirmed
         && factor::first_factor_needs_email(&realm.row, user)
         && factor::get(read, &realm.key, user.id())?.is_empty()
-        && factor::is_required(read, &realm.row, user)?)
+        && (factor::is_required(read, &realm.row, user)?
+            || sign_in_rule::requires_second_factor(read, realm, subject)?))
 }
 
 /// Returns the sign-in with this token, if it may add a factor now.

@@ -32,9 +32,9 @@ fn find_rule_action(
 
 /// Returns the next action: `earlier`, the one that the realm's rules require, or the question to its hooks.
 ///
-/// The hooks come after every factor that the user has. They come before a new password or factor, so that whoever they
-/// deny cannot change the account's credentials, and before a rule's denial, because they may set an attribute that the
-/// rule reads.
+/// Every factor that the user has comes first. The hooks follow, and then a rule's denial, because a hook may set an
+/// attribute that the rule reads. The actions that change the account come last, so that whoever is denied changes
+/// nothing. Only a denial that a second factor could lift waits for them.
 pub(crate) fn or_admission_step(
     earlier: Option<AccessBlocker>,
     read: &impl Read,
@@ -42,13 +42,22 @@ pub(crate) fn or_admission_step(
     subject: UserAuthentication<'_>,
     passed_hooks: &[String],
 ) -> Result<Option<AccessBlocker>, AbortError> {
-    let action = if earlier.is_some() { earlier } else { find_rule_action(read, realm, subject)? };
-    let follows_hooks = matches!(
-        action,
-        None | Some(AccessBlocker::TemporaryPassword | AccessBlocker::FactorMissing | AccessBlocker::DeniedByRule)
-    );
-    if follows_hooks && hook::find_for_sign_in(read, realm, subject, to_method(subject)?, passed_hooks)?.is_some() {
-        return Ok(Some(AccessBlocker::HookPending));
+    use AccessBlocker::{
+        AupUnsigned, DeniedByRule, FactorMissing, FactorNotVerified, ProfileIncomplete, TemporaryPassword,
+    };
+    if !matches!(earlier, None | Some(TemporaryPassword | FactorMissing | AupUnsigned | ProfileIncomplete)) {
+        return Ok(earlier);
     }
-    Ok(action)
+    let rule_action = find_rule_action(read, realm, subject)?;
+    Ok(if rule_action == Some(FactorNotVerified) {
+        rule_action
+    } else if hook::find_for_sign_in(read, realm, subject, to_method(subject)?, passed_hooks)?.is_some() {
+        Some(AccessBlocker::HookPending)
+    } else if rule_action.is_some() && sign_in_rule::find_final_denial(read, realm, subject)?.is_some() {
+        Some(DeniedByRule)
+    } else if rule_action == Some(FactorMissing) && earlier != Some(TemporaryPassword) {
+        rule_action
+    } else {
+        earlier.or(rule_action)
+    })
 }

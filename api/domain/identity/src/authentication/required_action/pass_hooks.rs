@@ -44,7 +44,8 @@ impl LivePendingSignIn {
                     .map(AdmissionStep::AskHooks)
             }
             Some(AccessBlocker::DeniedByRule) => {
-                sign_in_rule::check(read, realm, subject, None)?.map(AdmissionStep::Denied)
+                let current = sign_in_rule::check(read, realm, subject, None)?;
+                sign_in_rule::find_final_denial(read, realm, subject)?.or(current).map(AdmissionStep::Denied)
             }
             _ => None,
         };

@@ -30,6 +30,12 @@ impl RuleOutcome {
         decisions.iter().map(|decision| decision.outcome).max_by_key(strictness).unwrap_or(Self::Allowed)
     }
 
+    /// Whether access is denied, by the rule's action or because its condition failed.
+    #[must_use]
+    pub const fn is_denial(self) -> bool {
+        matches!(self, Self::Denied | Self::Failed(_))
+    }
+
     /// Returns the name used in the API.
     #[must_use]
     pub const fn name(self) -> &'static str {

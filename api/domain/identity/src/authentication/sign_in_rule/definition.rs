@@ -83,6 +83,8 @@ pub enum SignInRuleError {
     TooManyClients,
     #[error("the rule {0:?} would keep you from signing in: change it, or put a rule that allows you before it")]
     AuthorLockedOut(String),
+    #[error("these rules would require MFA of all administrators, and none has a second factor: add one first")]
+    NoAdministratorFactor,
     #[error("sign-in rules are available once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
     UpgradeNotFinalised,
 }
@@ -97,6 +99,7 @@ impl ClassifiedError for SignInRuleError {
             Self::UserNotFound => (ErrorClass::NotFound, "no-such-user"),
             Self::TooManyRules | Self::TooManyClients => (ErrorClass::Unprocessable, "too-many-rules"),
             Self::AuthorLockedOut(_) => (ErrorClass::Conflict, "locks-out-author"),
+            Self::NoAdministratorFactor => (ErrorClass::Conflict, "locks-out-administrators"),
             Self::UpgradeNotFinalised => (ErrorClass::Conflict, "upgrade-not-finalised"),
         }
     }

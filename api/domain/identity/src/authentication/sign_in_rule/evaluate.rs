@@ -7,11 +7,11 @@ use super::definition::{self, RuleAction, RuleDefinition, SignInRuleError};
 use super::record::{self, StoredRule};
 use crate::RecordKey as _;
 use crate::access::{self, Caller, Permission};
-use crate::authentication::session::{self, Amr};
+use crate::authentication::session::Amr;
 use crate::clients::client::{self, Clients, registration};
-use crate::ids::{ClientId, RealmId};
+use crate::ids::ClientId;
 use crate::mutant::Mutant;
-use crate::realms::realm::{self, Realms};
+use crate::realms::realm::Realms;
 use crate::tokens::custom_claim::{CompiledExpression, EvaluationFailure, ExpressionContext, Variable};
 use crate::tokens::scope::{Scope, ScopeList};
 use crate::tokens::token::{ExpressionUser, UserAuthentication};
@@ -29,7 +29,7 @@ pub struct RuleTarget<'a> {
 }
 
 /// A list with the client that it belongs to.
-type OwnedList = (Option<ClientId>, Vec<StoredRule>);
+pub(super) type OwnedList = (Option<ClientId>, Vec<StoredRule>);
 
 fn load_lists(
     read: &impl Read,
@@ -58,7 +58,7 @@ pub(super) fn reads_login(rule: &StoredRule) -> bool {
 }
 
 /// Returns the decision of each list that has one.
-fn evaluate_lists(
+pub(super) fn evaluate_lists(
     read: &impl Read,
     realm: &StoredRecord<Realms>,
     subject: UserAuthentication<'_>,
@@ -114,6 +114,45 @@ pub(crate) fn check(
     Ok(decisions.into_iter().find(|decision| decision.outcome != RuleOutcome::Allowed))
 }
 
+/// Returns a denial that holds whichever second factor the user goes on to present.
+pub(super) fn find_denial_with_every_factor(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    subject: UserAuthentication<'_>,
+    lists: &[OwnedList],
+) -> Result<Option<RuleDecision>, AbortError> {
+    let mut denial = None;
+    for factor in [&[Amr::OneTimePassword][..], &[Amr::Passkey], &[Amr::Passkey, Amr::MultiFactor]] {
+        let amr = [subject.amr, factor].concat();
+        let decisions = evaluate_lists(read, realm, UserAuthentication { amr: &amr, ..subject }, None, lists)?;
+        denial = decisions.into_iter().find(|decision| decision.outcome.is_denial());
+        if denial.is_none() {
+            break;
+        }
+    }
+    Ok(denial)
+}
+
+/// Returns the denial by the realm's rules of a user whom they admit neither now nor with any second factor.
+pub(crate) fn find_final_denial(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    subject: UserAuthentication<'_>,
+) -> Result<Option<RuleDecision>, AbortError> {
+    let Some(current) = check(read, realm, subject, None)? else { return Ok(None) };
+    let later = find_denial_with_every_factor(read, realm, subject, &load_lists(read, realm, None)?)?;
+    Ok(later.map(|later| if current.outcome.is_denial() { current } else { later }))
+}
+
+/// Whether the realm's rules require a second factor that the user has not presented.
+pub(crate) fn requires_second_factor(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    subject: UserAuthentication<'_>,
+) -> Result<bool, AbortError> {
+    Ok(check(read, realm, subject, None)?.is_some_and(|decision| decision.outcome == RuleOutcome::MfaRequired))
+}
+
 /// Returns the first denial for an owner of a service that users control. The owners are not present, so no second
 /// factor is required, and the rules that read `amr` or `acr` are skipped.
 pub(crate) fn check_owners(
@@ -153,37 +192,11 @@ pub(crate) fn check_owners(
     for user in owners {
         let subject = UserAuthentication { user, amr: &[], upstream_acr: "" };
         let mut decisions = evaluate_lists(read, realm, subject, Some(target), &lists)?.into_iter();
-        if let Some(denial) =
-            decisions.find(|decision| matches!(decision.outcome, RuleOutcome::Denied | RuleOutcome::Failed(_)))
-        {
+        if let Some(denial) = decisions.find(|decision| decision.outcome.is_denial()) {
             return Ok(Some(denial));
         }
     }
     Ok(None)
-}
-
-/// Returns the name of the rule that would deny the caller if these were the realm's rules, and the caller signed in
-/// again in the same way. Returns `None` for a caller who is not a user.
-pub(super) fn find_rule_denying_caller(
-    read: &impl Read,
-    realm: &RealmId,
-    rules: &[StoredRule],
-    caller: &Caller,
-) -> Result<Option<String>, AbortError> {
-    let (Some(user), Some(realm)) = (caller.user_id(), realm::get(read, realm)?) else { return Ok(None) };
-    let (amr, upstream_acr) = match (caller.session_hash(), caller.access_token()) {
-        (Some(hash), _) => session::validate(read, &realm.key, hash)?
-            .map(|session| (session.amr().to_vec(), session.upstream_acr().to_owned()))
-            .unwrap_or_default(),
-        (None, Some(token)) => (token.authentication().1, token.upstream_acr().to_owned()),
-        (None, None) => return Ok(None),
-    };
-    let subject = UserAuthentication { user, amr: &amr, upstream_acr: &upstream_acr };
-    let decision = evaluate_lists(read, &realm, subject, None, &[(None, rules.to_vec())])?.pop();
-    Ok(decision.and_then(|decision| match decision.outcome {
-        RuleOutcome::Allowed | RuleOutcome::MfaRequired | RuleOutcome::Failed(EvaluationFailure::UnknownLogin) => None,
-        RuleOutcome::Denied | RuleOutcome::Failed(_) => Some(decision.rule),
-    }))
 }
 
 /// Returns the decision of each list that has one for an existing user.

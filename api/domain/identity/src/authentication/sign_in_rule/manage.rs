@@ -4,7 +4,8 @@ use raft_store_core::{AbortError, Read, Table as _, Tx, TxDecision};
 use serde_json::json;
 
 use super::definition::{self, MAX_CLIENTS_WITH_RULES, RuleDefinition, SignInRuleError};
-use super::evaluate::{find_rule_denying_caller, reads_login};
+use super::evaluate::reads_login;
+use super::lock_out;
 use super::record::{self, RuleList, RuleLists, StoredRule};
 use crate::access::{self, Caller, Permission};
 use crate::clients::client::{self, Clients};
@@ -79,12 +80,10 @@ pub fn set(
     if rules == old {
         return Ok(TxDecision::NoWrite(Ok(saved)));
     }
-    // An author whom the old rules already deny may repair them in several steps.
     if client.is_none()
-        && let Some(rule) = find_rule_denying_caller(tx, realm, &rules, caller)?
-        && find_rule_denying_caller(tx, realm, &old, caller)?.is_none()
+        && let Some(error) = lock_out::find_new(tx, realm, [&old, &rules], caller)?
     {
-        return fail(SignInRuleError::AuthorLockedOut(rule));
+        return fail(error);
     }
     store(tx, realm, client, rules)?;
     let lines: Vec<String> =

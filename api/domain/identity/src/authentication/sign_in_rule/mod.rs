@@ -3,6 +3,7 @@
 mod decision;
 mod definition;
 mod evaluate;
+mod lock_out;
 mod manage;
 mod record;
 mod references;
@@ -12,7 +13,7 @@ pub use definition::{
     MAX_CLIENTS_WITH_RULES, MAX_MESSAGE_CHARS, MAX_RULES, RuleAction, RuleDefinition, SignInRuleError,
 };
 pub use evaluate::{RuleTarget, RuleTrial, explain, try_rules};
-pub(crate) use evaluate::{check, check_owners};
+pub(crate) use evaluate::{check, check_owners, find_final_denial, requires_second_factor};
 pub(crate) use manage::delete_for_client;
 pub use manage::{format_audit_object, list, list_clients, set};
 pub(crate) use record::RuleLists;

@@ -132,11 +132,14 @@ fn insert_failures(
     // A user who mistypes a password usually signs in before the failure is recorded.
     let later_success = entries.first().filter(|newest| newest.is_success() && age_ms(newest) < FAILURE_DELAY_MS);
     let (position, at_ms) = later_success.map_or((0, now_ms), |success| (1, success.at_ms));
+    // Rules and hooks can differ by client, so their failures are kept apart.
+    let is_per_client =
+        matches!(failure, SignInFailure::DeniedByRule | SignInFailure::DeniedByHook | SignInFailure::HookFailed);
     let same_reason = entries
         .iter()
         .skip(position)
         .take_while(|entry| !entry.is_success() && age_ms(entry) < MERGE_WINDOW_MS)
-        .position(|entry| entry.failure == failure.name());
+        .position(|entry| entry.failure == failure.name() && (!is_per_client || entry.client_id == client_id));
     if let Some(offset) = same_reason {
         count = count.saturating_add(entries.remove(position + offset).count);
     }
@@ -167,5 +170,15 @@ mod tests {
             counts,
             [("throttled", 3), ("throttled", 500), ("wrong_password", 200), ("", 1), ("wrong_password", 1)]
         );
+    }
+
+    #[test]
+    fn failures_of_hooks_are_counted_per_client() {
+        let mut entries = Vec::new();
+        for client in ["batch", "batch", "wiki"] {
+            insert_failures(&mut entries, SignInFailure::HookFailed, client, 1, 1_000);
+        }
+        let counts: Vec<_> = entries.iter().map(|entry| (entry.client_id.as_str(), entry.count)).collect();
+        assert_eq!(counts, [("wiki", 1), ("batch", 2)]);
     }
 }

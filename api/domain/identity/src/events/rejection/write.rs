@@ -102,6 +102,7 @@ fn to_changes(run: &ProcessRun, batch: &RejectionBatch) -> Value {
             }
             if let Some(source) = &origin.source {
                 source.add_to(fields);
+                fields.extend(origin.client.as_ref().map(|client| ("client".to_owned(), json!(client.as_str()))));
             }
             if let Some(network) = origin.network {
                 fields.insert("network".to_owned(), json!(network));

@@ -18,7 +18,6 @@ use crate::tokens::custom_claim::{
     ExpressionContext, SizeBudget, UserVariables, Variable,
 };
 use crate::tokens::scope::{Scope, ScopeList};
-use crate::users::user::Provenance;
 use crate::{RecordKey as _, access};
 
 type EvaluationResult = Result<Result<CustomClaimValues, Box<ClaimEvaluationError>>, AbortError>;
@@ -51,7 +50,7 @@ impl<'a> ClaimSubject<'a> {
 
     pub(super) fn to_variables(self, roles: &'a TokenRoles, client_id: &str) -> UserVariables<'a> {
         let row = self.user.row();
-        let trusted = row.attributes.iter().filter(|entry| entry.provenance != Provenance::SelfService.to_stored());
+        let trusted = row.attributes.iter().filter(|entry| !entry.is_self_entered());
         let group_names = self.user.groups().iter().map(|group| group.full_name.as_str());
         UserVariables {
             id: self.user.subject().to_string(),

@@ -375,10 +375,7 @@ fn apply_hooks(
     let user = request.subject.to_authentication();
     let is_sign_in = matches!(request.subject, TokenSubject::User(_))
         && matches!(request.grant_type, GrantType::Password | GrantType::TokenExchange);
-    let is_open = matches!(
-        decision,
-        Ok(_) | Err(IssueTokenError::ClientAccessDenied(access::ClientAccessDenial { rule: Some(_), .. }))
-    );
+    let is_open = decision.as_ref().err().is_none_or(|error| error.find_rule_decision().is_some());
     if let Some(user) = user.filter(|_| is_sign_in && is_open) {
         let method = AccessMethod::from_grant(request.grant_type);
         if let Some(query) = hook::find_for_sign_in(read, realm, user, method, &answers.list_passed(user.user))? {

@@ -120,6 +120,9 @@ pub(super) fn check_attributes(attributes: &[Attribute], level: ClusterLevel) ->
         let reason = "can be set once the cluster's upgrade is finalised";
         return Err(InvalidGroupError { field: "attributes", reason });
     }
+    if attributes.iter().any(Attribute::is_self_entered) {
+        return Err(InvalidGroupError { field: "attributes", reason: "only a user's attribute can be self-entered" });
+    }
     user::validate_attributes(attributes)
         .map_err(|invalid| InvalidGroupError { field: invalid.field, reason: invalid.reason })?;
     Ok(())

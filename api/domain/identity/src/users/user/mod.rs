@@ -68,7 +68,7 @@ pub use managed_fields::ManagedBySourceError;
 pub use move_issuer::{count_certificates_by_issuer, move_issuer};
 pub use name::UserName;
 pub(crate) use own_certificate::record_renewal;
-pub use own_certificate::{link_own_certificate, unlink_own_certificate};
+pub use own_certificate::{link_issued_certificate, link_own_certificate, unlink_own_certificate};
 pub use own_linked_identity::{UnlinkOwnIdentityError, unlink_own_identity};
 pub use parts::{
     Attribute, Certificate, Email, EnterpriseAttributes, ExternalRole, IdentityKey, Label, LinkedIdentity, NameParts,
@@ -87,7 +87,7 @@ pub use source_link::SourceLink;
 pub use ssh_key::{NewSshKey, add_ssh_key, remove_ssh_key};
 pub use ssh_public_key::{SshKeyError, SshPublicKey};
 pub use status::{UserStatusError, resume, set_status, suspend};
-pub use update::{UpdateUserError, update};
+pub use update::{UpdateUserError, replaces_rule_attribute, update};
 pub use validation::{InvalidUserError, is_email, is_web_url, limits};
 pub(crate) use validation::{is_assigned, validate_attributes, validate_labels};
 pub(crate) use verify_email::mark_email_verified;

@@ -2,8 +2,10 @@
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
 
+use super::IdentityKind;
 use super::certificate::{NewCertificate, add_certificate, remove_certificate};
 use super::certificate_identity::CertificateIdentity;
+use super::equivalent_identity::find_by_caseless_subject;
 use super::linked_identity::LinkIdentityError;
 use super::lookup;
 use super::own_linked_identity::{UnlinkOwnIdentityError, has_password_or_passkey};
@@ -32,6 +34,24 @@ pub fn link_own_certificate(
     let label = existing.map(|existing| existing.label.clone()).unwrap_or_default();
     let new = NewCertificate { identity: identity.clone(), label, primary: false };
     add_certificate(tx, realm, id, &new, Provenance::SelfService, caller)
+}
+
+/// Links a certificate that an online CA has just issued. Sites map users by subject, so no other user may have that
+/// subject, under any issuer or in any letter case.
+///
+/// # Errors
+/// Returns [`LinkIdentityError`] as the inner error, in which case nothing is written.
+pub fn link_issued_certificate(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    id: UserId,
+    identity: &CertificateIdentity,
+    caller: &Caller,
+) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
+    if find_by_caseless_subject(tx.unguarded(), realm, &identity.subject)?.iter().any(|holder| *holder != id) {
+        return fail(LinkIdentityError::Taken(IdentityKind::Certificate));
+    }
+    link_own_certificate(tx, realm, id, identity, caller)
 }
 
 /// Unlinks a certificate, unless it is the user's only way to sign in.

@@ -214,6 +214,14 @@ pub struct Attribute {
     pub provenance: i32,
 }
 
+impl Attribute {
+    /// Whether the user has entered the value, and nobody has confirmed it. Such a value grants nothing.
+    #[must_use]
+    pub const fn is_self_entered(&self) -> bool {
+        self.provenance == Provenance::SelfService.to_stored()
+    }
+}
+
 /// A label of a user or group.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Label {

@@ -16,7 +16,8 @@ use crate::text::mailbox;
 /// replaced as a whole: to add or remove an entry, compute the new list in the same transaction.
 ///
 /// The provenance in list entries is ignored: new entries get the writer's provenance, and existing ones keep their
-/// own. As an exception, an attribute with the writer's provenance confirms a value that the user has entered.
+/// own. Attributes are an exception: one that is marked as self-entered stays so, and one with any other provenance
+/// confirms a value that the user has entered.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the fields of `User`, which documents them")]
 pub struct UserPatch {
@@ -237,11 +238,13 @@ fn merge_emails(old: &[Email], mut new: Vec<Email>, provenance: Provenance) -> V
 
 fn merge_attributes(old: &[Attribute], mut new: Vec<Attribute>, provenance: Provenance) -> Vec<Attribute> {
     for attribute in &mut new {
-        let is_same_attribute = |before: &&Attribute| before.name == attribute.name && before.value == attribute.value;
-        let is_confirmed = attribute.provenance == provenance.to_stored();
-        let is_kept = |kept: &i32| !is_confirmed || *kept != Provenance::SelfService.to_stored();
-        let kept = old.iter().find(is_same_attribute).map(|before| before.provenance).filter(is_kept);
-        attribute.provenance = kept.unwrap_or(provenance.to_stored());
+        let before = old.iter().find(|before| before.name == attribute.name && before.value == attribute.value);
+        let confirms = attribute.provenance != 0 && !attribute.is_self_entered();
+        attribute.provenance = match before {
+            Some(before) if !(confirms && before.is_self_entered()) => before.provenance,
+            None if attribute.is_self_entered() => attribute.provenance,
+            _ => provenance.to_stored(),
+        };
     }
     new
 }

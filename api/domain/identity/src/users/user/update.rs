@@ -68,6 +68,38 @@ impl ClassifiedError for UpdateUserError {
     }
 }
 
+/// Returns the patch with its attributes marked as self-entered, if the caller is a user but not an administrator. Such
+/// a caller may change the attributes that users can edit, but must not grant access with them.
+fn to_unconfirmed(
+    read: &impl Read,
+    realm: &RealmId,
+    patch: &UserPatch,
+    caller: &Caller,
+) -> Result<Option<UserPatch>, AbortError> {
+    let Some(attributes) = patch.attributes.as_ref().filter(|_| caller.user_id().is_some()) else { return Ok(None) };
+    if access::check_permissions(read, realm, caller, &[Permission::Administer])? == [true] {
+        return Ok(None);
+    }
+    let mark =
+        |attribute: &Attribute| Attribute { provenance: Provenance::SelfService.to_stored(), ..attribute.clone() };
+    Ok(Some(UserPatch { attributes: Some(attributes.iter().map(mark).collect()), ..patch.clone() }))
+}
+
+/// Whether `attributes` lack a confirmed value of the user that a sign-in rule may read. Only an administrator can make
+/// such a change.
+///
+/// # Errors
+/// When storage fails.
+pub fn replaces_rule_attribute(
+    read: &impl Read,
+    user: &StoredRecord<Users>,
+    attributes: &[Attribute],
+) -> Result<bool, AbortError> {
+    let is_lost = |old: &&Attribute| !old.is_self_entered() && !attributes.contains(old);
+    let lost: Vec<&str> = user.row.attributes.iter().filter(is_lost).map(|old| old.name.as_str()).collect();
+    Ok(!lost.is_empty() && sign_in_rule::is_any_attribute_read(read, &user.key.0, &lost)?)
+}
+
 /// Updates a user's fields. `active` suspends or resumes the user, as [`super::set_status`] does.
 ///
 /// # Errors
@@ -88,6 +120,8 @@ pub fn update(
     if if_revision.is_some_and(|revision| revision != stored.revision) {
         return fail(UpdateUserError::RevisionMismatch);
     }
+    let unconfirmed = to_unconfirmed(tx, &realm.key, patch, caller)?;
+    let patch = unconfirmed.as_ref().unwrap_or(patch);
     let mut row = stored.row.clone();
     if let Err(invalid) = patch.apply(&mut row, provenance) {
         return fail(invalid.into());
@@ -96,10 +130,7 @@ pub fn update(
         access::deny_skipped_factor(tx, &realm.key, caller, id)?;
     }
     // Even if users may edit an attribute, they must not remove a value by which a sign-in rule restricts them.
-    let is_lost =
-        |old: &&Attribute| old.provenance != Provenance::SelfService.to_stored() && !row.attributes.contains(old);
-    let lost: Vec<&str> = stored.row.attributes.iter().filter(is_lost).map(|old| old.name.as_str()).collect();
-    if !lost.is_empty() && sign_in_rule::is_any_attribute_read(tx, &realm.key, &lost)? {
+    if replaces_rule_attribute(tx, &stored, &row.attributes)? {
         access::authorize(tx, &realm.key, caller, Permission::Administer)?;
     }
     // A service account is exempt from the AUP and from some MFA rules.

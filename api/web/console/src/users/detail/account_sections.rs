@@ -59,11 +59,11 @@ pub(super) fn attribute_sections(
         let details = Some(value.to_owned()).filter(|value| !value.is_empty()).into_iter().collect();
         SectionRow { remove: is_administrator.then(remove), details, label: name, ..SectionRow::default() }
     };
-    let attributes = user
-        .row
-        .attributes
-        .iter()
-        .map(|attribute| build_row((attribute.name.clone(), &attribute.value), UserAction::RemoveAttribute));
+    let attributes = user.row.attributes.iter().map(|attribute| {
+        let mut row = build_row((attribute.name.clone(), &attribute.value), UserAction::RemoveAttribute);
+        row.details.extend(attribute.is_self_entered().then(|| lang.text("user-attribute-self-entered")));
+        row
+    });
     let label_name =
         |prefix: &str, name: &str| if prefix.is_empty() { name.to_owned() } else { format!("{prefix}/{name}") };
     let labels = user

@@ -132,6 +132,7 @@ pub(super) async fn send_response(services: Services, call: PageCall) -> Result<
         Ok(hooks) => resolve_outcome(&page_request, &pending, &hooks).await?.ok_or_else(stale_error)?,
         // A passive request must not show a page.
         Err(HookRejection::Denied(_)) if pending.request.passive => Err(FailureStatus::RequestDenied),
+        Err(_) if pending.request.passive => Err(FailureStatus::NoPassive),
         Err(rejection) => return render_hook_rejection(&page_request, rejection, "/login".to_owned()).await,
     };
     if let Err(status) = outcome {
