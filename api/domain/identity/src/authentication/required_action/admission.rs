@@ -33,7 +33,7 @@ fn find_rule_action(
 /// Returns the next action: `earlier`, the one that the realm's rules require, or the question to its hooks.
 ///
 /// Every factor that the user has comes first. The hooks follow, and then a rule's denial, because a hook may set an
-/// attribute that the rule reads. The actions that change the account come last, so that whoever is denied changes
+/// attribute that the rule reads. The actions that change the account come last, so that a denied user changes
 /// nothing. Only a denial that a second factor could lift waits for them.
 pub(crate) fn or_admission_step(
     earlier: Option<AccessBlocker>,
