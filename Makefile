@@ -155,6 +155,10 @@ bench: bench-quick ## run all benchmarks (over an hour) and write the results to
 bench-lists: bench-build ## compare lists of 10⁶ users and memberships with lists of 10³; USERS=100000 sets the size
 	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" lists $(USERS)'
 
+.PHONY: bench-realm-size
+bench-realm-size: bench-build ## compare the cost of small operations with 10⁵ users and 10⁴ clients and with a tenth; USERS=10000 sets the size
+	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" realm-size $(USERS)'
+
 .PHONY: bench-import
 bench-import: bench-build ## compare woadctl import file with SCIM; USERS=10000 sets the size
 	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" import $(USERS)'

@@ -1,10 +1,10 @@
 //! Lists on a single node: every way to get, list, search and sort users and groups, over SCIM and in the console, with
 //! few users and with many.
 
-mod clients;
+pub(crate) mod clients;
 mod compare;
-mod console;
-mod groups;
+pub(crate) mod console;
+pub(crate) mod groups;
 mod scenarios;
 
 use std::path::Path;
@@ -27,7 +27,7 @@ use crate::scim::{Provisioner, USERS_PATH};
 /// The number of users to compare with.
 const BASELINE_USERS: usize = 1_000;
 /// The lifetime of access tokens and idle sessions, which must outlast the benchmark.
-const CREDENTIAL_SECONDS: u32 = 6 * 3600;
+pub(crate) const CREDENTIAL_SECONDS: u32 = 6 * 3600;
 /// The number of concurrent creates, and the number of creates between two progress messages.
 const CREATES: (usize, usize) = (64, 20_000);
 /// The time within which the in-memory lists must be complete after a start, and a node must be idle after many writes.

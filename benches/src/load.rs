@@ -133,6 +133,10 @@ impl RequestSpec {
         Self { method: Method::GET, path: Cow::Owned(path), body: Bytes::new() }
     }
 
+    pub(crate) const fn delete(path: String) -> Self {
+        Self { method: Method::DELETE, path: Cow::Owned(path), body: Bytes::new() }
+    }
+
     /// Builds a PATCH request for the same path.
     pub(crate) fn patch(&self, body: Bytes) -> Self {
         Self { method: Method::PATCH, path: self.path.clone(), body }

@@ -79,6 +79,27 @@ pub(crate) fn cpu_time(pid: u32) -> Duration {
     process_time(pid).map(|time| time.own).unwrap_or_default()
 }
 
+/// The CPU time of each thread of a process. It is exact to the nanosecond, while [`cpu_time`] counts in ticks of 10 ms.
+pub(crate) struct ThreadTimes(std::collections::BTreeMap<std::ffi::OsString, u64>);
+
+impl ThreadTimes {
+    pub(crate) fn capture(pid: u32) -> anyhow::Result<Self> {
+        let read_thread = |thread: std::fs::DirEntry| {
+            let nanos = read_to_string(thread.path().join("schedstat")).ok()?.split(' ').next()?.parse().ok()?;
+            Some((thread.file_name(), nanos))
+        };
+        let times = Self(std::fs::read_dir(format!("/proc/{pid}/task"))?.flatten().filter_map(read_thread).collect());
+        anyhow::ensure!(!times.0.is_empty(), "cannot read /proc/{pid}/task/*/schedstat");
+        Ok(times)
+    }
+
+    /// Returns the CPU time since an earlier sample, of the threads that still exist.
+    pub(crate) fn since(&self, before: &Self) -> Duration {
+        let used = self.0.iter().map(|(thread, nanos)| nanos.saturating_sub(*before.0.get(thread).unwrap_or(&0)));
+        Duration::from_nanos(used.sum())
+    }
+}
+
 /// Reads a memory field of `/proc/PID/status`, in MiB.
 pub(crate) fn memory_mib(pid: u32, line: &str) -> anyhow::Result<f64> {
     let text = read_to_string(format!("/proc/{pid}/status"))?;

@@ -36,6 +36,7 @@ mod plot;
 mod policy_decisions;
 mod quick;
 mod reads_during_writes;
+mod realm_size;
 mod refresh;
 mod regression;
 mod report;
@@ -82,6 +83,7 @@ const USAGE: &str = "usage: woad-benches COMMAND\n\n  quick [--only SUITES]\n   
     [N]\n      `woadctl import file` with N users (default: 100,000), compared with SCIM\n  decisions [N]\n      \
     policy decisions compared with introspection, and a dry run over N users (default: 100,000)\n  \
     applications [DIR]\n      custom claims and forward authentication, and tokens compared with the woad in DIR\n  \
+    realm-size [N]\n      the CPU time of small operations with N users (default: 100,000), compared with a tenth\n  \
     hooks\n      the latency of tokens while another client's hook hangs\n  \
     saml-idps\n      searches among 10,000 SAML identity providers, compared with 100\n  directory [N]\n      a \
     sync of N users (default: 50,000) from slapd, compared with SCIM\n  backup [N]\n      backup and restore of N \
@@ -109,6 +111,8 @@ fn main() -> ExitCode {
         ["import", count] => count.parse().context("invalid number of users").and_then(import::run),
         ["decisions"] => policy_decisions::run(100_000),
         ["decisions", count] => count.parse().context("invalid number of users").and_then(policy_decisions::run),
+        ["realm-size"] => realm_size::run(100_000),
+        ["realm-size", count] => count.parse().context("invalid number of users").and_then(realm_size::run),
         ["hooks"] => hanging_hook::run(),
         ["applications"] => applications::run(None),
         ["applications", dir] => applications::run(Some(Path::new(dir))),

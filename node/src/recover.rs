@@ -86,14 +86,18 @@ fn print_survivor(survivor: &SurvivorReport, keep_tokens: bool, out: &mut impl W
     writeln!(out, "{tokens}")
 }
 
-/// Returns the steps that tag the new incarnation and, unless `keep_tokens` is set, revoke each realm's tokens and
-/// sessions.
+/// Returns the steps that tag the new incarnation, postpone the purge of deleted realms and, unless `keep_tokens` is
+/// set, revoke each realm's tokens and sessions.
 fn recovery_steps<'a>(view: &View<'_>, keep_tokens: bool) -> Result<Vec<RecoveryStep<'a>>, AbortError> {
     let incarnation = restore::incarnation_of(view.position().applied);
     let tag = restore::IncarnationTag::generate(|bytes| SystemEnv.fill_random(bytes));
     let mut steps: Vec<RecoveryStep<'a>> = vec![Box::new(move |tx| restore::tag_incarnation(tx, incarnation, &tag))];
+    // The recovery of a deleted realm may be among the lost writes.
+    for deleted in realm::list_deleted(view)?.into_iter().filter(|deleted| !deleted.row.is_purging()) {
+        steps.push(Box::new(move |tx| realm::delete_with_fresh_period(tx, &deleted.key, &Caller::system())));
+    }
     if !keep_tokens {
-        for realm in realm::list(view)? {
+        for realm in realm::list_recoverable(view)? {
             steps.push(Box::new(move |tx| token::revoke_all(tx, &realm.key, &Caller::system()).map(drop)));
         }
     }

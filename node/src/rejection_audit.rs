@@ -6,15 +6,17 @@ use std::time::Duration;
 
 use prometheus::core::Collector;
 use prometheus::{IntCounter, IntCounterVec, Opts};
-use raft_store_core::{StoreError, StoreRequest};
+use raft_store_core::{AbortError, AuditChain, StoreError, StoreRequest, Tx, TxDecision};
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
 use woad_identity::RealmId;
 use woad_identity::authentication::signin::FAILURE_DELAY_MS;
-use woad_identity::events::rejection::{self, FlushKind, ProcessRun, RejectionKind};
+use woad_identity::events::rejection::{self, FlushKind, ProcessRun, RejectionBatch, RejectionKind};
+use woad_identity::realms::realm;
 
 use crate::foreign_peers::ForeignPeers;
+use crate::jobs::is_store_failure;
 use crate::store::ClusterMember;
 
 /// The log target of released versions, which operators' log filters may name.
@@ -134,6 +136,24 @@ impl RejectionRecorderTask {
     }
 }
 
+/// Writes a batch to its chain. Returns `false`, and writes nothing, if the chain's realm has been deleted.
+fn write_batch(
+    tx: &mut Tx<'_>,
+    run: &ProcessRun,
+    chain: &AuditChain,
+    batch: &RejectionBatch,
+) -> Result<TxDecision<bool>, AbortError> {
+    if let Ok(id) = RealmId::parse(chain.name())
+        && realm::get(tx, &id)?.is_none()
+    {
+        return Ok(TxDecision::NoWrite(false));
+    }
+    Ok(match rejection::write_batch(tx, run, chain, batch)? {
+        TxDecision::Commit(()) => TxDecision::Commit(true),
+        TxDecision::NoWrite(()) => TxDecision::NoWrite(true),
+    })
+}
+
 impl RejectionRecorder {
     async fn flush(&self, kind: FlushKind) {
         let rejections = &self.services.rejections;
@@ -144,10 +164,10 @@ impl RejectionRecorder {
         for (chain, batch) in rejections.pending_batches(kind) {
             let request = StoreRequest::new("refusals");
             let run = &self.run;
-            let result =
-                self.services.store.transact(&request, |tx| rejection::write_batch(tx, run, &chain, &batch)).await;
-            match result {
-                Ok(_) => {
+            let result = self.services.store.transact(&request, |tx| write_batch(tx, run, &chain, &batch)).await;
+            match result.map(|response| response.value) {
+                Ok(false) => rejections.drop_batch(&chain, &batch),
+                Ok(true) => {
                     rejections.confirm_written(&chain, batch.number);
                     if let Ok(realm) = RealmId::parse(chain.name()) {
                         self.services.stats.record_rejections(&realm, &batch);
@@ -163,7 +183,9 @@ impl RejectionRecorder {
                     tracing::warn!(target: LOG_TARGET, %error, chain = chain.name(),
                         "failed to record rejected operations"
                     );
-                    break;
+                    if is_store_failure(&error) {
+                        break;
+                    }
                 }
             }
         }
@@ -175,7 +197,9 @@ impl RejectionRecorder {
 
 #[cfg(test)]
 mod tests {
-    use raft_store_core::Freshness;
+    use raft_store_core::memory::MemoryStore;
+    use raft_store_core::{Freshness, Timestamp};
+    use woad_identity::realms::realm::{Realm, Realms};
 
     use super::*;
     use crate::store::DataDirState;
@@ -188,6 +212,17 @@ mod tests {
         assert!(tokio::time::timeout(2 * FINAL_FLUSH_TIMEOUT, recording.finish()).await.is_ok());
     }
 
+    #[test]
+    fn nothing_is_written_for_a_deleted_realm() {
+        let memory = MemoryStore::new(Timestamp(1_000), woad_identity::tables());
+        let run = ProcessRun { node: 1, id: [1; 8] };
+        let batch = RejectionBatch { number: 1, ..RejectionBatch::default() };
+        for (chain, event_count) in [(AuditChain::Realm("vo".to_owned()), 0), (AuditChain::Cluster, 1)] {
+            assert_eq!(memory.run(|tx| write_batch(tx, &run, &chain, &batch)).unwrap(), event_count == 1);
+            assert_eq!(memory.with_view(|view| view.audit_head(chain.name())).unwrap().count, event_count);
+        }
+    }
+
     #[tokio::test]
     async fn flood_of_rejections_is_one_event_per_interval_and_shutdown_marks_the_last() {
         const INTERVAL: Duration = Duration::from_millis(200);
@@ -196,6 +231,10 @@ mod tests {
         let member: Arc<dyn ClusterMember> = opener.member();
         let http = woad_http::Metrics::register(&prometheus::Registry::new()).unwrap();
         let services = Services::new(member.store(), http);
+        let realm = RealmId::parse("vo").unwrap();
+        let request = StoreRequest::new("test");
+        let create = |tx: &mut Tx<'_>| tx.put::<Realms>(realm.clone(), Realm::default()).map(TxDecision::Commit);
+        services.store.transact(&request, create).await.unwrap().value.unwrap();
         let metrics = RejectionMetrics::new().unwrap();
         let recording = RejectionRecorderTask::start_with_interval(
             INTERVAL,
@@ -204,7 +243,6 @@ mod tests {
             Arc::default(),
             metrics.clone(),
         );
-        let realm = RealmId::parse("vo").unwrap();
         let since = std::time::Instant::now();
         let mut noted = 0;
         while metrics.batches.get() < 3 {
@@ -220,7 +258,6 @@ mod tests {
         recording.finish().await;
         assert_eq!(metrics.events.with_label_values(&["recorded"]).get(), noted, "every rejection is recorded");
         assert_eq!(services.stats.pending(&realm).failed_sign_ins, noted, "and counted for the overview");
-        let request = StoreRequest::new("test");
         let events = services.store.view(&request, Freshness::Local, |view| view.audit_events("vo", 1, 100));
         let events = events.await.unwrap().value;
         assert_eq!(events.len() as u64, metrics.batches.get());

@@ -75,7 +75,8 @@ class Source:
                 new.keys[jwk["kid"]] = public_key(jwk, jwk["alg"])
         since, cursor = kept.position if kept else 0, ""
         while cursor is not None:
-            page = new.signed(self._ask("/revocations", {"since": since, "page": cursor}), ["revocations+jwt"])
+            form = {"since": since, "page": cursor, "iss": self.issuer}
+            page = new.signed(self._ask("/revocations", form), ["revocations+jwt"])
             if page["iss"] != self.issuer:
                 raise ValueError(
                     f"the configured issuer is {json.dumps(self.issuer)}, "

@@ -14,6 +14,7 @@ mod fatal_error;
 pub mod fuzz;
 pub mod limits;
 mod machine;
+mod manual_compaction;
 pub mod metrics;
 mod net;
 mod origin;

@@ -15,7 +15,7 @@ mod table_observer;
 #[cfg(feature = "simulation")]
 pub(crate) use assemble::{NodeBuilder, StartMode};
 pub use move_damaged_data::move_damaged_data;
-pub(crate) use move_damaged_data::{REPLACED_PREFIX, move_aside};
+pub(crate) use move_damaged_data::{DAMAGED_PREFIX, REPLACED_PREFIX, move_aside};
 pub use options::{CompactionPolicy, DataDirState, NodeOptions, REJOIN_ADVICE, StartError};
 #[cfg(feature = "simulation")]
 pub(crate) use resources::{NodeResources, PeerListener};

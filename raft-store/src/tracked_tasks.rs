@@ -23,6 +23,11 @@ impl TrackedTasks {
         self.tracker.track_future(self.stop.run_until_cancelled(work)).await
     }
 
+    /// Returns whether the node was told to stop. Blocking work checks this, because it cannot be cancelled.
+    pub(crate) fn is_stopping(&self) -> bool {
+        self.stop.is_cancelled()
+    }
+
     /// Waits until all work has ended. After the node was told to stop, only a blocking call can delay that.
     pub(crate) async fn wait(&self) {
         self.tracker.close();

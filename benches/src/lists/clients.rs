@@ -12,7 +12,7 @@ pub(super) const fn client_count(users: usize) -> usize {
     100 + users / 100
 }
 
-pub(super) fn client_name(number: usize) -> String {
+pub(crate) fn client_name(number: usize) -> String {
     format!("portal{number:05}")
 }
 

@@ -77,7 +77,11 @@ const OTHER_PAGES: &[(&str, &str, &str)] = &[
 ];
 
 /// Creates a user with a role, and signs them in.
-async fn sign_in_with_role(cluster: &BenchCluster, name: &str, mut role: Value) -> anyhow::Result<LoadTarget> {
+pub(crate) async fn sign_in_with_role(
+    cluster: &BenchCluster,
+    name: &str,
+    mut role: Value,
+) -> anyhow::Result<LoadTarget> {
     let admin = cluster.admin()?;
     let realm = &cluster.realm;
     let node = cluster.leader()?;

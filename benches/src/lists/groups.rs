@@ -35,7 +35,7 @@ struct CreateGroupsWorkload<'a> {
     pending_posts: RefCell<BTreeMap<usize, RequestSpec>>,
 }
 
-fn create_group_request(name: &str, members: &[Value]) -> RequestSpec {
+pub(crate) fn create_group_request(name: &str, members: &[Value]) -> RequestSpec {
     let body = json!({
         "schemas": ["urn:ietf:params:scim:schemas:core:2.0:Group"],
         "displayName": name,
@@ -45,7 +45,7 @@ fn create_group_request(name: &str, members: &[Value]) -> RequestSpec {
 }
 
 /// Returns the IDs in a list response.
-fn resource_ids(list: &Value) -> Vec<Value> {
+pub(crate) fn resource_ids(list: &Value) -> Vec<Value> {
     let resources = list.get("Resources").and_then(Value::as_array);
     resources.into_iter().flatten().filter_map(|resource| resource.get("id").cloned()).collect()
 }

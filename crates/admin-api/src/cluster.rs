@@ -50,6 +50,14 @@ pub struct JoinClusterRequest {
     pub token: Secret,
 }
 
+/// The compaction that a member is to run.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CompactMemberRequest {
+    /// The log index that `POST /v1/cluster/compact` returned.
+    pub index: u64,
+}
+
 endpoints! {
     /// Initialise a new cluster on this node. The recovery bundle is shown only once.
     INIT: Post "/v1/cluster/init";
@@ -87,6 +95,10 @@ endpoints! {
     CONSISTENCY: Get "/v1/cluster/agreement";
     /// Start a replica consistency check.
     VERIFY: Post "/v1/cluster/verify";
+    /// Prepare to remove deleted data from the members' disks. Returns the index and order for compacting them.
+    PREPARE_COMPACTION: Post "/v1/cluster/compact";
+    /// Remove deleted data from a member's disk. Returns immediately; repeat it while the state is `running`.
+    COMPACT_MEMBER: Post "/v1/cluster/members/{node}/compact" [Required CompactMemberRequest];
     /// Show selected metrics of each node.
     STATS: Get "/v1/cluster/figures";
     /// Show which binary each node runs, and which is installed on its host.

@@ -64,6 +64,20 @@ pub struct UpdateRealmRequest<S = RealmSettingValues> {
     pub settings: Option<JsonObject<S>>,
 }
 
+/// A new issuer for a realm.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SetIssuerRequest {
+    /// The new issuer: an `https` URL, optionally with a path. It is published exactly as given.
+    pub issuer: String,
+    /// How long the current issuer stays accepted, up to 365 days. Default: until its tokens have expired.
+    #[serde(default, deserialize_with = "deserialize_non_null", skip_serializing_if = "Option::is_none")]
+    pub accept_for_seconds: Option<u64>,
+}
+
+/// The query parameter of [`DELETE`] that specifies how long the realm can be recovered.
+pub const KEEP_FOR_SECONDS: &str = "keep_for_seconds";
+
 endpoints! {
     /// Create a realm with its initial signing keys.
     CREATE: Post "/v1/realms" [Required CreateRealmRequest];
@@ -73,4 +87,16 @@ endpoints! {
     SHOW: Get "/v1/realms/{realm}" {"stale"};
     /// Update a realm's display name, host names, logo and settings.
     UPDATE: Patch "/v1/realms/{realm}" [Required UpdateRealmRequest];
+    /// Delete a realm. It stops serving immediately, and can be recovered for 30 days by default.
+    DELETE: Delete "/v1/realms/{realm}" {"keep_for_seconds"};
+    /// Put a deleted realm back into service.
+    RECOVER: Post "/v1/realms/{realm}/recover";
+    /// Start to remove a deleted realm's data permanently.
+    PURGE: Post "/v1/realms/{realm}/purge";
+    /// List the effects of changing a realm's issuer, without changing it.
+    PREVIEW_ISSUER: Post "/v1/realms/{realm}/issuer/preview" [Required SetIssuerRequest];
+    /// Change a realm's issuer. The previous one stays accepted for a while.
+    SET_ISSUER: Put "/v1/realms/{realm}/issuer" [Required SetIssuerRequest];
+    /// Stop accepting a previous issuer.
+    RETIRE_ISSUER: Delete "/v1/realms/{realm}/previous-issuers" {"issuer"};
 }

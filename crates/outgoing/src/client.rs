@@ -116,7 +116,7 @@ impl OutgoingClient {
     /// See [`FetchError`]. Any status other than 200 is an error.
     pub async fn fetch_saml_metadata(
         &self,
-        purpose: RequestPurpose,
+        requester: Requester<'_>,
         url: &str,
         trust: TlsOverrides<'_>,
         chunks: mpsc::Sender<Bytes>,
@@ -138,7 +138,7 @@ impl OutgoingClient {
             is_success,
             tls_overrides: trust,
         };
-        self.send(purpose.into(), prepared).await.map(drop)
+        self.send(requester, prepared).await.map(drop)
     }
 
     /// Sends a request and returns the response, whatever its status.

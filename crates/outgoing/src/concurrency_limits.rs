@@ -60,7 +60,8 @@ impl RequestPurpose {
     pub const fn limits(self, deliveries: usize) -> ConcurrencyLimits {
         let (connections, per_server, per_realm, lookups) = match self {
             Self::ClientKeys | Self::NewClients => return ConcurrencyLimits::CLIENT_KEYS,
-            Self::Metadata => (8, 2, 8, 8),
+            // A realm's jobs need eight connections. Many realms may download from the same federation.
+            Self::Metadata => (32, 16, 8, 16),
             Self::MetadataQueries => (8, 4, 8, 8),
             // Administrators configure these servers, and every sign-in may depend on one of them.
             Self::IdentitySources | Self::Hooks => (32, 16, 32, 64),
@@ -208,6 +209,17 @@ mod tests {
                 limit
             );
         }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn hanging_metadata_downloads_of_one_realm_leave_slots_to_another() {
+        let slots = SlotPool::new(32);
+        let mut hanging = Vec::new();
+        for realm in ["cms", "atlas"] {
+            let requester = Requester { purpose: RequestPurpose::Metadata, realm: Some(realm) };
+            hanging.push(acquire_all(async || slots.acquire_connection(requester, &[]).await).await);
+        }
+        assert_eq!(hanging.iter().map(Vec::len).collect::<Vec<_>>(), [8, 8]);
     }
 
     #[tokio::test(start_paused = true)]

@@ -129,7 +129,7 @@ impl RealmState {
         };
         let mut next = Some(String::new());
         while let Some(cursor) = next {
-            let form = [("since", since.to_string()), ("page", cursor.clone())];
+            let form = [("since", since.to_string()), ("page", cursor.clone()), ("iss", settings.issuer.clone())];
             let text =
                 send_request(http.post(format!("{address}/revocations")).basic_auth(id, Some(secret)).form(&form))
                     .await?

@@ -2,10 +2,12 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Freshness, StoreError};
+use raft_store_core::StoreError;
 use woad_authorization::review;
+use woad_identity::RealmId;
 
-use super::{Job, JobContext};
+use super::store_errors::is_store_failure;
+use super::{JobContext, RealmJob};
 
 /// The log target of released versions, which operators' log filters may name.
 const LOG_TARGET: &str = "woad::jobs::reviews";
@@ -14,34 +16,36 @@ const LOG_TARGET: &str = "woad::jobs::reviews";
 #[derive(Default)]
 pub(super) struct AccessReviewJob;
 
-impl Job for AccessReviewJob {
+impl RealmJob for AccessReviewJob {
     const NAME: &'static str = "reviews";
     const INTERVAL: Duration = Duration::from_secs(2);
 
-    async fn run_round(&mut self, ctx: &JobContext) {
-        if let Err(error) = advance_due_reviews(ctx).await {
-            tracing::warn!(target: LOG_TARGET, %error, "failed to advance an access review; will retry");
-            ctx.record_failure();
+    async fn run_round(&mut self, ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
+        let reviews = ctx.read(|view| review::find_due(view, realm)).await?;
+        ctx.metrics.reviews_held.set(realm, reviews.held_count);
+        for key in reviews.due {
+            match advance_review(ctx, &key).await {
+                Ok(()) => {}
+                Err(error) if is_store_failure(&error) => return Err(error),
+                Err(error) => {
+                    tracing::warn!(target: LOG_TARGET, %error, %realm, "failed to advance an access review; will retry");
+                    ctx.record_failure();
+                }
+            }
         }
+        Ok(())
     }
 }
 
-async fn advance_due_reviews(ctx: &JobContext) -> Result<(), StoreError> {
-    let reviews = ctx.store().view(&ctx.request(), Freshness::Local, review::find_due).await?.value;
-    ctx.metrics.reviews_held.set(i64::try_from(reviews.held_count).unwrap_or(i64::MAX));
-    for campaign in reviews.due {
-        let mut cursor = None;
-        let caller = ctx.caller();
-        while !ctx.is_cancelled() {
-            cursor = ctx
-                .store()
-                .transact(&ctx.request(), |tx| review::run_step(tx, &campaign, cursor.as_ref(), &caller))
-                .await?
-                .value;
-            ctx.record_success();
-            if cursor.is_none() {
-                break;
-            }
+async fn advance_review(ctx: &JobContext, key: &(RealmId, u64)) -> Result<(), StoreError> {
+    let mut cursor = None;
+    let caller = ctx.caller();
+    while !ctx.is_cancelled() {
+        cursor =
+            ctx.store().transact(&ctx.request(), |tx| review::run_step(tx, key, cursor.as_ref(), &caller)).await?.value;
+        ctx.record_success();
+        if cursor.is_none() {
+            break;
         }
     }
     Ok(())

@@ -1,34 +1,33 @@
 //! Expires accounts whose end time has passed, and unused accounts and clients: see [`woad_enrolment::account_expiry`].
 
-use std::collections::BTreeSet;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, SystemTime};
 
-use raft_store_core::{Freshness, StoreError, StoredRecord, TxDecision, View};
-use woad_enrolment::account_expiry::{self, DueAction, ExpiryTally, LifecycleActionError};
+use raft_store_core::{StoreError, StoredRecord, TxDecision};
+use woad_enrolment::account_expiry::{self, DueAction, ExpiryFindings, ExpiryScan, LifecycleActionError, UnusedUsers};
+use woad_identity::RealmId;
 use woad_identity::events::outbox::{self, OutboxError};
 use woad_identity::lifecycle::expiry::LifecycleSubject;
 use woad_identity::realms::realm::{self, Realms};
 
-use super::{Job, JobContext};
+use super::{JobContext, RealmJob};
 
 /// The log target of released versions, which operators' log filters may name.
 const LOG_TARGET: &str = "woad::jobs::lifecycles";
 
 /// The minimum delay between the end of one run and the start of the next, by the wall clock.
 const MIN_RUN_INTERVAL: Duration = Duration::from_secs(60);
-/// The delay is also at least this multiple of the run's scan time, because stages last for days and the node has other
-/// work.
-const PAUSE_FACTOR: u32 = 20;
-/// The number of users that are examined together, which takes about 10 ms.
-const PAGE_SIZE: usize = 1000;
-/// The pause between pages, to keep request latency low.
-const PAUSE: Duration = Duration::from_millis(100);
+/// The delay is also at least this long for each user and client that the run examined, because stages last for days
+/// and the node has other work.
+const DELAY_PER_CANDIDATE: Duration = Duration::from_millis(2);
 
 /// The job that warns, suspends and removes expired or unused accounts and clients.
 #[derive(Default)]
 pub(super) struct LifecycleJob {
-    /// When the last run finished, and the delay until the next one.
-    last_run: Option<(SystemTime, Duration)>,
+    /// When the last run finished.
+    last_run: Option<SystemTime>,
+    /// The number of candidates that the last scan examined.
+    candidate_count: u32,
+    unused_users: UnusedUsers,
 }
 
 /// An error that interrupts a run. The next run continues the work.
@@ -44,129 +43,108 @@ enum LifecycleRunError {
     Cancelled,
 }
 
-impl Job for LifecycleJob {
+impl RealmJob for LifecycleJob {
     const NAME: &'static str = "lifecycle";
     // Short, so that a change of the wall clock is noticed soon.
     const INTERVAL: Duration = Duration::from_secs(2);
 
-    async fn run_round(&mut self, ctx: &JobContext) {
-        let now = SystemTime::now();
-        if self.last_run.is_some_and(|(last, pause)| now.duration_since(last).is_ok_and(|elapsed| elapsed < pause)) {
-            return;
+    async fn run_round(&mut self, ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
+        let delay = MIN_RUN_INTERVAL.max(DELAY_PER_CANDIDATE * self.candidate_count);
+        if self.last_run.is_some_and(|last| SystemTime::now().duration_since(last).is_ok_and(|idle| idle < delay)) {
+            return Ok(());
         }
-        let request = ctx.request();
-        let realms = ctx.store().view(&request, Freshness::Local, |view| {
-            let mut enabled_realms = Vec::new();
-            for realm in realm::list(view)? {
-                if account_expiry::is_enabled(view, &realm)? {
-                    enabled_realms.push(realm);
-                }
-            }
-            Ok(enabled_realms)
+        let enabled = ctx.read(|view| {
+            let Some(stored) = realm::get(view, realm)? else { return Ok(None) };
+            Ok(account_expiry::is_enabled(view, &stored)?.then_some(stored))
         });
-        let Ok(realms) = realms.await else { return ctx.record_failure() };
-        let mut waiting = 0;
-        let mut blocked_realms = BTreeSet::new();
-        let mut scan_time = Duration::ZERO;
-        for realm in realms.value {
-            match run_realm(ctx, &realm).await {
-                Ok(summary) => {
-                    waiting += summary.awaiting_approval;
-                    scan_time += summary.scan_time;
-                    blocked_realms.extend(summary.is_outbox_full.then_some(realm.key));
-                }
-                Err(LifecycleRunError::Cancelled) => return,
-                Err(error) => {
-                    tracing::warn!(target: LOG_TARGET, %error, realm = %realm.key, "failed to process all account expiries; will retry");
-                    ctx.record_failure();
-                }
+        let result = if let Some(stored) = enabled.await? {
+            self.run(ctx, &stored).await
+        } else {
+            *self = Self::default();
+            ctx.report_backpressure(realm, false);
+            ctx.metrics.expiries_awaiting_approval.set(realm, 0);
+            Ok(())
+        };
+        self.last_run = Some(SystemTime::now());
+        match result {
+            Ok(()) | Err(LifecycleRunError::Cancelled) => {}
+            Err(LifecycleRunError::Store(error)) => return Err(error),
+            Err(error) => {
+                tracing::warn!(target: LOG_TARGET, %error, %realm, "failed to process all account expiries; will retry");
+                ctx.record_failure();
             }
         }
-        ctx.report_backpressure(blocked_realms);
-        ctx.metrics.expiries_awaiting_approval.set(i64::try_from(waiting).unwrap_or(i64::MAX));
-        self.last_run = Some((SystemTime::now(), MIN_RUN_INTERVAL.max(scan_time * PAUSE_FACTOR)));
+        Ok(())
     }
 }
 
-/// The result of a run over one realm.
-struct RunSummary {
-    /// Suspensions and removals that wait for an administrator's approval.
-    awaiting_approval: usize,
-    /// Whether a step waits for room in the outbox.
-    is_outbox_full: bool,
-    /// How long it took to read all users and clients.
-    scan_time: Duration,
-}
-
-/// Scans all users and clients of a realm, and applies the steps that are due.
-async fn run_realm(ctx: &JobContext, realm: &StoredRecord<Realms>) -> Result<RunSummary, LifecycleRunError> {
-    let mut due_actions = Vec::new();
-    let mut users = ExpiryTally::default();
-    let mut clients = ExpiryTally::default();
-    let caller = ctx.caller();
-    let started = Instant::now();
-    let mut after = None;
-    loop {
-        let page = read_page(ctx, |view| account_expiry::scan_users(view, realm, after, PAGE_SIZE, &caller)).await?;
-        due_actions.extend(page.due);
-        users.merge(page.tally);
-        after = page.next;
-        if after.is_none() {
-            break;
-        }
-    }
-    let mut after = None;
-    loop {
-        let page = read_page(ctx, |view| account_expiry::scan_clients(view, realm, after.as_ref(), &caller)).await?;
-        due_actions.extend(page.due);
-        clients.merge(page.tally);
-        after = page.next;
-        if after.is_none() {
-            break;
-        }
-    }
-    let scan_time = started.elapsed();
-    // Suspensions and removals first, then warnings, then reminders.
-    due_actions.sort_by_key(|due| due.action.required_email());
-    let mut is_held = false;
-    for due_action in due_actions {
-        let tally = if matches!(due_action.subject, LifecycleSubject::User(_)) { users } else { clients };
-        if due_action.action.is_destructive() && !due_action.approved && tally.needs_approval() {
-            continue;
-        }
-        match apply_step(ctx, realm, &due_action).await {
-            // The next run finds them again.
-            Ok(()) | Err(LifecycleRunError::StepRejected(LifecycleActionError::LastAdministrator)) => {}
-            // The remaining steps need emails that are no more urgent than this one.
-            Err(LifecycleRunError::StepRejected(LifecycleActionError::Outbox(OutboxError::Full))) => {
-                is_held = true;
-                break;
+impl LifecycleJob {
+    /// Finds the steps that are due in a realm, and applies them.
+    async fn run(&mut self, ctx: &JobContext, realm: &StoredRecord<Realms>) -> Result<(), LifecycleRunError> {
+        let ExpiryFindings { due: mut due_actions, users, clients, .. } = self.scan(ctx, realm).await?;
+        // Suspensions and removals first, then warnings, then reminders.
+        due_actions.sort_by_key(|due| due.action.required_email());
+        let mut is_held = false;
+        let mut first_error = None;
+        for due_action in due_actions {
+            let tally = if matches!(due_action.subject, LifecycleSubject::User(_)) { users } else { clients };
+            if due_action.action.is_destructive() && !due_action.approved && tally.needs_approval() {
+                continue;
             }
-            Err(error) => return Err(error),
+            match apply_step(ctx, realm, &due_action).await {
+                // The next run finds them again.
+                Ok(()) | Err(LifecycleRunError::StepRejected(LifecycleActionError::LastAdministrator)) => {}
+                // The remaining steps need emails that are no more urgent than this one.
+                Err(LifecycleRunError::StepRejected(LifecycleActionError::Outbox(OutboxError::Full))) => {
+                    is_held = true;
+                    break;
+                }
+                Err(LifecycleRunError::Store(error)) if !is_outage(&error) => first_error = first_error.or(Some(error)),
+                Err(error) => return Err(error),
+            }
         }
+        let random = ctx.services.random().map_err(|_| LifecycleRunError::NoRandomness)?;
+        let waiting = users.awaiting_approval() + clients.awaiting_approval();
+        let caller = ctx.caller();
+        let request = ctx.request();
+        let recorded = ctx.store().transact(&request, |tx| match realm::get(tx, &realm.key)? {
+            Some(realm) if waiting != 0 => {
+                account_expiry::request_approval(tx, &realm, users, clients, random, &caller)
+            }
+            Some(realm) => account_expiry::clear_approval_request(tx, &realm, &caller),
+            None => Ok(TxDecision::NoWrite(())),
+        });
+        recorded.await?;
+        ctx.report_backpressure(&realm.key, is_held);
+        ctx.metrics.expiries_awaiting_approval.set(&realm.key, waiting);
+        first_error.map_or(Ok(()), |error| Err(LifecycleRunError::Store(error)))
     }
-    let random = ctx.services.random().map_err(|_| LifecycleRunError::NoRandomness)?;
-    let waiting = users.awaiting_approval() + clients.awaiting_approval();
-    let request = ctx.request();
-    let recorded = ctx.store().transact(&request, |tx| match realm::get(tx, &realm.key)? {
-        Some(realm) if waiting != 0 => account_expiry::request_approval(tx, &realm, users, clients, random, &caller),
-        Some(realm) => account_expiry::clear_approval_request(tx, &realm, &caller),
-        None => Ok(TxDecision::NoWrite(())),
-    });
-    recorded.await?;
-    Ok(RunSummary { awaiting_approval: waiting, is_outbox_full: is_held, scan_time })
+
+    async fn scan(
+        &mut self,
+        ctx: &JobContext,
+        realm: &StoredRecord<Realms>,
+    ) -> Result<ExpiryFindings, LifecycleRunError> {
+        let lists = ctx.wait_for_lists(&realm.key).await?;
+        let previous = &self.unused_users;
+        let mut scan = ctx.read(move |view| ExpiryScan::start(view, realm, &lists, previous)).await?;
+        let caller = ctx.caller();
+        while ctx.scan_step(|view| scan.step(view, realm, &caller)).await? {
+            if ctx.is_cancelled() {
+                return Err(LifecycleRunError::Cancelled);
+            }
+        }
+        self.candidate_count = u32::try_from(scan.examined_candidates()).unwrap_or(u32::MAX);
+        let (findings, unused_users) = scan.finish();
+        self.unused_users = unused_users;
+        Ok(findings)
+    }
 }
 
-async fn read_page<T: Send>(
-    ctx: &JobContext,
-    read: impl FnMut(&View<'_>) -> Result<T, raft_store_core::AbortError> + Send,
-) -> Result<T, LifecycleRunError> {
-    if ctx.is_cancelled() {
-        return Err(LifecycleRunError::Cancelled);
-    }
-    let page = ctx.store().view(&ctx.request(), Freshness::Local, read).await?.value;
-    tokio::time::sleep(PAUSE).await;
-    Ok(page)
+/// Returns whether an error affects all steps. Any other may be caused by one account or client, which must not block
+/// the rest.
+const fn is_outage(error: &StoreError) -> bool {
+    matches!(error, StoreError::Unavailable { .. } | StoreError::OutcomeUnknown { .. } | StoreError::Full)
 }
 
 async fn apply_step(
@@ -179,13 +157,12 @@ async fn apply_step(
     }
     let random = ctx.services.random().map_err(|_| LifecycleRunError::NoRandomness)?;
     let caller = ctx.caller();
-    let request = ctx.request();
-    if let Some(priority) = due_action.action.required_email() {
-        let has_room = |view: &View<'_>| outbox::has_room_for_email(view, &realm.key, priority);
-        if !ctx.store().view(&request, Freshness::Local, has_room).await?.value {
-            return Err(LifecycleActionError::Outbox(OutboxError::Full).into());
-        }
+    if let Some(priority) = due_action.action.required_email()
+        && !ctx.read(|view| outbox::has_room_for_email(view, &realm.key, priority)).await?
+    {
+        return Err(LifecycleActionError::Outbox(OutboxError::Full).into());
     }
+    let request = ctx.request();
     let applied = ctx.store().transact(&request, |tx| match realm::get(tx, &realm.key)? {
         Some(realm) => account_expiry::apply_action(tx, &realm, due_action, random, &caller),
         None => Ok(TxDecision::NoWrite(Ok(false))),
@@ -204,7 +181,7 @@ mod tests {
     use woad_identity::realms::realm::Realm;
     use woad_identity::users::user;
     use woad_identity::users::user::{Email, User, Users};
-    use woad_identity::{Caller, RealmId, UserId, unchecked};
+    use woad_identity::{Caller, UserId, unchecked};
 
     use super::*;
 
@@ -245,7 +222,7 @@ mod tests {
     async fn run_now(memory: &std::sync::Arc<MemoryStore>) -> i64 {
         let ctx = JobContext::for_test(memory, LifecycleJob::NAME);
         // Starts with a fresh job, as a new leader does.
-        LifecycleJob::default().run_round(&ctx).await;
+        LifecycleJob::default().run_round(&ctx, &RealmId::parse("vo").unwrap()).await.unwrap();
         assert_eq!(ctx.metrics.steps(LifecycleJob::NAME, "failed"), 0);
         ctx.metrics.expiries_awaiting_approval.get()
     }
@@ -292,7 +269,7 @@ mod tests {
         for (rejects, held_realms, emails) in [(full, 0, 0), (full, 1, 0), (None, 0, 1)] {
             let limit = LimitChange { queue: Queue::emails(&realm), rejected_priority: rejects };
             memory.run(|tx| outbox::apply_limit_change(tx, &limit)).unwrap();
-            LifecycleJob::default().run_round(&ctx).await;
+            LifecycleJob::default().run_round(&ctx, &realm).await.unwrap();
             let written = memory
                 .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 9, &Caller::system()))
                 .unwrap();
@@ -301,6 +278,15 @@ mod tests {
                 (1, held_realms, emails)
             );
         }
+    }
+
+    /// The share is that of all users, although only those who expire are examined.
+    #[tokio::test(start_paused = true)]
+    async fn five_percent_of_the_users_are_suspended_without_approval() {
+        let memory = create_store(400, 20);
+        run_now(&memory).await;
+        memory.set_now(NOW.plus_ms(7 * DAY_MS));
+        assert_eq!((run_now(&memory).await, count_active_users(&memory)), (0, 380));
     }
 
     #[tokio::test(start_paused = true)]

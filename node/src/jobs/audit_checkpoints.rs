@@ -1,51 +1,75 @@
-//! Signs the heads of audit chains, and prunes events that are past their retention period.
+//! Maintains the audit chains: signs their heads, indexes their events, and prunes those that are past their retention
+//! period.
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, AuditChain, Freshness, StoreError, View};
+use raft_store_core::{AuditChain, Freshness, StoreError};
+use woad_http::WorkPacer;
+use woad_identity::RealmId;
 use woad_identity::events::audit::{self, CheckpointAction, CheckpointTask};
-use woad_identity::realms::realm;
 
-use super::{Job, JobContext};
+use super::{Job, JobContext, RealmJob};
 
 /// The log target of released versions, which operators' log filters may name.
 const LOG_TARGET: &str = "woad::jobs::checkpoints";
+const NAME: &str = "audit_checkpoints";
+const INTERVAL: Duration = Duration::from_secs(2);
 
-/// The maximum number of steps for one chain before the next chain's turn.
-const MAX_STEPS_PER_TURN: usize = 16;
-
-/// The job that signs and prunes audit chains.
+/// The job that maintains an audit chain: as a [`Job`] the cluster's, and as a [`RealmJob`] each realm's.
 #[derive(Default)]
 pub(super) struct AuditCheckpointJob;
 
 impl Job for AuditCheckpointJob {
-    const NAME: &'static str = "audit_checkpoints";
-    const INTERVAL: Duration = Duration::from_secs(2);
+    const NAME: &'static str = NAME;
+    const INTERVAL: Duration = INTERVAL;
 
     async fn run_round(&mut self, ctx: &JobContext) {
-        let chains = ctx.store().view(&ctx.request(), Freshness::Local, list_chains).await;
-        let Ok(chains) = chains else { return ctx.record_failure() };
-        for chain in chains.value {
-            for _ in 0..MAX_STEPS_PER_TURN {
-                if ctx.is_cancelled() {
-                    return;
-                }
-                match run_step(ctx, &chain).await {
-                    Ok(true) => ctx.record_success(),
-                    Ok(false) => break,
-                    Err(error) => {
-                        tracing::warn!(target: LOG_TARGET, %error, chain = chain.name(), "failed to sign an audit chain; will retry");
-                        return ctx.record_failure();
-                    }
-                }
-            }
-        }
+        maintain(ctx, &AuditChain::Cluster).await;
     }
 }
 
-fn list_chains(view: &View<'_>) -> Result<Vec<AuditChain>, AbortError> {
-    let realms = realm::list(view)?.into_iter().map(|realm| AuditChain::Realm(realm.key.to_string()));
-    Ok(std::iter::once(AuditChain::Cluster).chain(realms).collect())
+impl RealmJob for AuditCheckpointJob {
+    const NAME: &'static str = NAME;
+    const INTERVAL: Duration = INTERVAL;
+
+    async fn run_round(&mut self, ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
+        maintain(ctx, &AuditChain::Realm(realm.to_string())).await;
+        Ok(())
+    }
+}
+
+/// Takes turns between checkpoints and the index, so that indexing a long chain does not delay its checkpoints.
+async fn maintain(ctx: &JobContext, chain: &AuditChain) {
+    let mut pacer = WorkPacer::default();
+    while !ctx.is_cancelled() {
+        let results = [("sign", run_step(ctx, chain).await), ("index", run_index_step(ctx, chain).await)];
+        for (action, result) in &results {
+            match result {
+                Ok(true) => ctx.record_success(),
+                Ok(false) => {}
+                Err(error) => {
+                    tracing::warn!(target: LOG_TARGET, %error, chain = chain.name(), "failed to {action} an audit chain; will retry");
+                    ctx.record_failure();
+                }
+            }
+        }
+        if results.iter().any(|(_, result)| result.is_err()) || results.iter().all(|(_, result)| *result == Ok(false)) {
+            return;
+        }
+        pacer.pause().await;
+    }
+}
+
+/// Runs one step of the index. Returns whether it did any work, in which case there may be more.
+async fn run_index_step(ctx: &JobContext, chain: &AuditChain) -> Result<bool, StoreError> {
+    if !ctx.read(|view| audit::is_index_step_due(view, chain)).await? {
+        return Ok(false);
+    }
+    match ctx.store().transact(&ctx.request(), |tx| audit::run_index_step(tx, chain)).await {
+        // Searches work without the index, and the full disk has its own alarm.
+        Err(StoreError::Full) => Ok(false),
+        result => Ok(result?.value),
+    }
 }
 
 /// A checkpoint, signed outside the transaction that writes it.

@@ -2,44 +2,40 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Freshness, StoreError};
+use raft_store_core::StoreError;
 use woad_enrolment::aup;
 use woad_identity::RealmId;
 use woad_identity::events::outbox::{self, Priority};
-use woad_identity::realms::realm;
 
 use super::realm_steps::{self, StepProgress};
-use super::{Job, JobContext};
+use super::{JobContext, RealmJob};
 
 /// The job that queues AUP reminders.
 #[derive(Default)]
 pub(super) struct AupReminderJob;
 
-impl Job for AupReminderJob {
+impl RealmJob for AupReminderJob {
     const NAME: &'static str = "usage_rules";
     // A realm's next run starts when it is due. This interval determines how soon users learn of a new AUP.
     const INTERVAL: Duration = Duration::from_secs(10);
 
-    async fn run_round(&mut self, ctx: &JobContext) {
-        realm_steps::run(ctx, |realm| run_step(ctx, realm)).await;
+    async fn run_round(&mut self, ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
+        realm_steps::run(ctx, realm, || run_step(ctx, realm)).await
     }
 }
 
-async fn run_step(ctx: &JobContext, realm: RealmId) -> Result<StepProgress, StoreError> {
-    let request = ctx.request();
-    let next = ctx.store().view(&request, Freshness::Local, |view| {
-        if realm::get(view, &realm)?.is_none_or(|stored| stored.row.rules.is_none()) {
-            return Ok(None);
-        }
-        let Some(next) = aup::next_batch(view, &realm)? else { return Ok(None) };
-        Ok(Some((next, outbox::has_room_for_email(view, &realm, Priority::Bulk)?)))
-    });
-    let Some((next, has_room)) = next.await?.value else { return Ok(StepProgress::Idle) };
-    if !has_room {
+async fn run_step(ctx: &JobContext, realm: &RealmId) -> Result<StepProgress, StoreError> {
+    if !ctx.read(|view| aup::is_run_due(view, realm)).await? {
+        return Ok(StepProgress::Idle);
+    }
+    if !ctx.read(|view| outbox::has_room_for_email(view, realm, Priority::Bulk)).await? {
         return Ok(StepProgress::OutboxFull);
     }
+    let lists = ctx.wait_for_lists(realm).await?;
+    let next = ctx.scan_step(move |view| aup::next_batch(view, realm, &lists)).await?;
+    let Some(next) = next else { return Ok(StepProgress::Idle) };
     let Ok(random) = ctx.services.random() else { return Ok(StepProgress::Idle) };
-    let queued = ctx.store().transact(&request, |tx| aup::send_reminders(tx, &realm, &next, random)).await?;
+    let queued = ctx.store().transact(&ctx.request(), |tx| aup::send_reminders(tx, realm, &next, random)).await?;
     Ok(StepProgress::from_accepted(queued.value.is_ok()))
 }
 
@@ -83,25 +79,26 @@ mod tests {
     #[tokio::test]
     async fn users_are_notified_of_a_new_aup_once() {
         let memory = MemoryStore::new(Timestamp(1_800_000_000_000), woad_identity::tables());
-        create_realm(&memory, "vo");
+        let realm = create_realm(&memory, "vo");
         let ctx = JobContext::for_test(&memory, AupReminderJob::NAME);
         for _ in 0..2 {
-            AupReminderJob.run_round(&ctx).await;
+            AupReminderJob.run_round(&ctx, &realm).await.unwrap();
         }
         assert_eq!(recipients(&memory), ["anna@vo.example.org"]);
-        assert_eq!(ctx.metrics.steps(AupReminderJob::NAME, "failed"), 0);
     }
 
     #[tokio::test]
     async fn a_realm_with_a_backlog_is_reported_as_held_and_delays_no_other() {
         let memory = MemoryStore::new(Timestamp(1_800_000_000_000), woad_identity::tables());
-        let queue = Queue::emails(&create_realm(&memory, "busy"));
-        create_realm(&memory, "quiet");
+        let realms = ["busy", "quiet"].map(|name| create_realm(&memory, name));
+        let queue = Queue::emails(&realms[0]);
         let ctx = JobContext::for_test(&memory, AupReminderJob::NAME);
         for (rejects, held_realms, emails) in [(Some(Priority::Bulk), 1, 1), (None, 0, 2)] {
             let limit = LimitChange { queue: queue.clone(), rejected_priority: rejects };
             memory.run(|tx| outbox::apply_limit_change(tx, &limit)).unwrap();
-            AupReminderJob.run_round(&ctx).await;
+            for realm in &realms {
+                AupReminderJob.run_round(&ctx, realm).await.unwrap();
+            }
             assert_eq!(
                 (ctx.metrics.held_realms(AupReminderJob::NAME), recipients(&memory).len()),
                 (held_realms, emails)

@@ -29,17 +29,18 @@ impl BackpressureTracker {
         Ok(Self { gauge, realms: Arc::default() })
     }
 
-    /// Replaces a job's set of held realms, and logs the newly held ones.
-    pub(super) fn set(&self, job: &'static str, current: BTreeSet<RealmId>) {
-        self.gauge.with_label_values(&[job]).set(i64::try_from(current.len()).unwrap_or(i64::MAX));
+    /// Records whether a job is held back in a realm, and logs it if that is new.
+    pub(super) fn set(&self, job: &'static str, realm: &RealmId, is_held: bool) {
         let mut by_job = self.realms.lock();
-        let previous = by_job.entry(job).or_default();
-        for realm in current.difference(previous) {
+        let held = by_job.entry(job).or_default();
+        if !is_held {
+            held.remove(realm);
+        } else if held.insert(realm.clone()) {
             tracing::info!(target: LOG_TARGET, job, %realm,
                 "a job is paused until this realm has fewer queued emails, or its emails are no longer on hold; see woadctl email list"
             );
         }
-        *previous = current;
+        self.gauge.with_label_values(&[job]).set(i64::try_from(held.len()).unwrap_or(i64::MAX));
     }
 
     /// Clears all held realms. Called when this node loses leadership.

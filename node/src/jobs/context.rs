@@ -1,17 +1,28 @@
 //! The context in which a job runs.
 
-use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::Duration;
 
-use raft_store_core::{Store, StoreRequest};
+use raft_store_core::{AbortError, Freshness, Store, StoreError, StoreRequest, View};
+use tokio::sync::Mutex;
+use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
-use woad_http::Services;
+use woad_http::{PermissionCheck, Services};
+use woad_identity::access::Permission;
+use woad_identity::listing::RealmLists;
 use woad_identity::{Caller, RealmId};
 
 use super::{JobMetrics, MessageDispatcher};
 use crate::backup::BackupService;
 use crate::leadership::Leadership;
+
+/// The resolution of the timers. A shorter step is not followed by a pause.
+const MIN_PAUSE: Duration = Duration::from_millis(1);
+/// The longest pause after a step, so that one slow step does not hold up the other jobs for twice its time.
+const MAX_PAUSE: Duration = Duration::from_millis(50);
+/// The pause between two attempts to read lists that are still being built. Each attempt builds another part.
+const LISTS_RETRY_INTERVAL: Duration = Duration::from_millis(20);
 
 /// The dependencies of a job while this node is the leader.
 #[derive(Clone)]
@@ -31,6 +42,8 @@ pub(super) struct JobContext {
     /// The job's name.
     pub(super) job: &'static str,
     pub(super) stop: CancellationToken,
+    /// The queue in which the steps of all jobs' scans take turns.
+    pub(super) scan_queue: Arc<Mutex<()>>,
 }
 
 impl JobContext {
@@ -42,7 +55,8 @@ impl JobContext {
         dispatcher: Arc<MessageDispatcher>,
         stop: CancellationToken,
     ) -> Self {
-        Self { services, node, leadership, metrics, backups: None, dispatcher, data_dir: PathBuf::new(), job: "", stop }
+        let (data_dir, scan_queue) = (PathBuf::new(), Arc::default());
+        Self { services, node, leadership, metrics, backups: None, dispatcher, data_dir, job: "", stop, scan_queue }
     }
 
     /// Returns a copy of the context for one job, valid until `stop` is cancelled.
@@ -60,6 +74,44 @@ impl JobContext {
         StoreRequest::new(format!("job:{}", self.job))
     }
 
+    /// Reads a few records from this node's state.
+    pub(super) async fn read<A: Send>(
+        &self,
+        read: impl FnMut(&View<'_>) -> Result<A, AbortError> + Send,
+    ) -> Result<A, StoreError> {
+        Ok(self.store().view(&self.request(), Freshness::Local, read).await?.value)
+    }
+
+    /// Runs one step of a long scan of this node's state, which should take a few milliseconds. The steps of all jobs
+    /// and realms take turns, and together use about half of one CPU at most.
+    pub(super) async fn scan_step<A: Send>(
+        &self,
+        read: impl FnMut(&View<'_>) -> Result<A, AbortError> + Send,
+    ) -> Result<A, StoreError> {
+        let _turn = self.scan_queue.lock().await;
+        let started = Instant::now();
+        let result = self.read(read).await;
+        match started.elapsed() {
+            elapsed if elapsed >= MIN_PAUSE => sleep(elapsed.min(MAX_PAUSE)).await,
+            _ => tokio::task::yield_now().await,
+        }
+        result
+    }
+
+    /// Returns a realm's in-memory lists as of this node's state, once they are built. They should be dropped soon,
+    /// because a change copies the parts that are still held.
+    pub(super) async fn wait_for_lists(&self, realm: &RealmId) -> Result<RealmLists, StoreError> {
+        let caller = self.caller();
+        let check = PermissionCheck { realm, caller: &caller, permission: Permission::ReadRealm };
+        loop {
+            let request = self.request();
+            match self.services.listings.snapshot(self.store(), &request, check, Freshness::Local).await? {
+                Some(lists) => return Ok(lists),
+                None => sleep(LISTS_RETRY_INTERVAL).await,
+            }
+        }
+    }
+
     /// Returns the job's identity in the audit log.
     pub(super) const fn caller(&self) -> Caller {
         Caller::job(self.job)
@@ -75,9 +127,9 @@ impl JobContext {
         self.metrics.record_step(self.job, "done");
     }
 
-    /// Reports, at the end of a round, the realms for which the outbox had no room.
-    pub(super) fn report_backpressure(&self, realms: BTreeSet<RealmId>) {
-        self.metrics.backpressure.set(self.job, realms);
+    /// Reports, at the end of a round, whether the outbox lacked room for a realm's emails.
+    pub(super) fn report_backpressure(&self, realm: &RealmId, is_held: bool) {
+        self.metrics.backpressure.set(self.job, realm, is_held);
     }
 
     /// Counts a failed step.

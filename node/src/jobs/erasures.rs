@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Freshness, Read as _, StoreError, TxDecision, View};
+use raft_store_core::{Read as _, StoreError, TxDecision, View};
 use woad_http::idempotency::IdempotencyRecords;
 use woad_identity::lifecycle::erasure::{self, ErasedUsers, ErasureScan, ScanOutcome, StepOutcome};
 use woad_identity::{RealmId, UserId};
 
-use super::{Job, JobContext};
+use super::{JobContext, RealmJob};
 
 /// The number of idempotency keys that one scan reads.
 const KEYS_PER_SCAN: usize = 1_000;
@@ -16,23 +16,19 @@ const KEYS_PER_SCAN: usize = 1_000;
 #[derive(Default)]
 pub(super) struct ErasureJob;
 
-impl Job for ErasureJob {
+impl RealmJob for ErasureJob {
     const NAME: &'static str = "erasures";
     // The requester of an erasure is waiting for the report.
     const INTERVAL: Duration = Duration::from_secs(1);
 
-    async fn run_round(&mut self, ctx: &JobContext) {
-        let pending = ctx.store().view(&ctx.request(), Freshness::Local, erasure::list_in_progress).await;
-        let Ok(pending) = pending else { return ctx.record_failure() };
-        for user_key in pending.value {
-            if ctx.is_cancelled() {
-                return;
-            }
+    async fn run_round(&mut self, ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
+        for user_key in ctx.read(erasure::list_in_progress).await?.into_iter().filter(|key| key.0 == *realm) {
             if let Err(error) = erase_user(ctx, &user_key).await {
                 tracing::warn!(%error, realm = %user_key.0, person = %user_key.1, "an erasure was interrupted; will retry");
-                return ctx.record_failure();
+                ctx.record_failure();
             }
         }
+        Ok(())
     }
 }
 
@@ -43,13 +39,9 @@ async fn erase_user(ctx: &JobContext, user_key: &(RealmId, UserId)) -> Result<()
     let caller = ctx.caller();
     let mut erasure_scan = ErasureScan::new(user_key.clone());
     while !ctx.is_cancelled() {
-        let scanned = ctx.store().view(&request, Freshness::Local, |view| erasure_scan.scan_next(view)).await?;
-        let step = match scanned.value {
+        let step = match ctx.scan_step(|view| erasure_scan.scan_next(view)).await? {
             ScanOutcome::Found(step) => step,
-            ScanOutcome::Continue => {
-                tokio::task::yield_now().await;
-                continue;
-            }
+            ScanOutcome::Continue => continue,
             ScanOutcome::Finished => return Ok(()),
         };
         loop {
@@ -70,14 +62,14 @@ async fn delete_idempotency_keys(ctx: &JobContext, user_key: &(RealmId, UserId))
     let store = ctx.store();
     let request = ctx.request();
     let realm = user_key.0.to_string();
-    let erased = store.view(&request, Freshness::Local, |view| view.get::<ErasedUsers>(user_key)).await?.value;
+    let erased = ctx.read(|view| view.get::<ErasedUsers>(user_key)).await?;
     let traces = erased.and_then(|erased| erased.row.traces);
     let Some(id) = traces.and_then(|traces| traces.id.try_into().ok()).map(UserId) else { return Ok(()) };
     let created_id = id.to_string();
     let mut after = None;
     loop {
         let scan = |view: &View<'_>| view.scan::<IdempotencyRecords>(&realm, after.as_ref(), KEYS_PER_SCAN);
-        let keys = store.view(&request, Freshness::Local, scan).await?.value;
+        let keys = ctx.scan_step(scan).await?;
         for key in keys.iter().filter(|key| key.row.created_id == created_id) {
             store.transact(&request, |tx| tx.delete::<IdempotencyRecords>(&key.key).map(TxDecision::Commit)).await?;
         }
@@ -126,7 +118,8 @@ mod tests {
         let other = JobContext::for_test(&memory, ErasureJob::NAME);
         let mut first_job = ErasureJob;
         let mut second_job = ErasureJob;
-        tokio::join!(first_job.run_round(&ctx), second_job.run_round(&other));
+        let results = tokio::join!(first_job.run_round(&ctx, &realm), second_job.run_round(&other, &realm));
+        assert_eq!(results, (Ok(()), Ok(())));
         let final_state = memory.with_view(|view| {
             let erased = view.get::<ErasedUsers>(&(realm.clone(), called))?.unwrap().row;
             let keys = view.scan::<IdempotencyRecords>(&realm.to_string(), None, 9)?.len();

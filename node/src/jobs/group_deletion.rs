@@ -2,51 +2,51 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Freshness, StoreError, View};
+use raft_store_core::StoreError;
 use woad_identity::users::group;
 use woad_identity::users::user::PurgeProgress;
 use woad_identity::{GroupId, RealmId};
 
-use super::{Job, JobContext};
+use super::store_errors::is_store_failure;
+use super::{JobContext, RealmJob};
 
 /// The log target of released versions, which operators' log filters may name.
 const LOG_TARGET: &str = "woad::jobs::group_remains";
 
 /// The maximum number of steps for one group before the next group's turn.
 const MAX_STEPS_PER_TURN: usize = 64;
-const MAX_GROUPS_PER_ROUND: usize = 100;
 
 /// The job that purges the records of deleted groups.
 #[derive(Default)]
 pub(super) struct GroupDeletionJob;
 
-impl Job for GroupDeletionJob {
+impl RealmJob for GroupDeletionJob {
     const NAME: &'static str = "group_deletion";
     const INTERVAL: Duration = Duration::from_secs(2);
 
-    async fn run_round(&mut self, ctx: &JobContext) {
-        let list_pending = |view: &View<'_>| group::list_being_removed(view, MAX_GROUPS_PER_ROUND);
-        let groups = ctx.store().view(&ctx.request(), Freshness::Local, list_pending).await;
-        let Ok(groups) = groups else { return ctx.record_failure() };
-        for (realm, id) in groups.value {
+    async fn run_round(&mut self, ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
+        for id in ctx.read(|view| group::list_being_removed(view, realm)).await? {
             for _ in 0..MAX_STEPS_PER_TURN {
                 if ctx.is_cancelled() {
-                    return;
+                    return Ok(());
                 }
-                match run_step(ctx, &realm, id).await {
+                match run_step(ctx, realm, id).await {
                     Ok(progress) => {
                         ctx.record_success();
                         if progress == PurgeProgress::Done {
                             break;
                         }
                     }
+                    Err(error) if is_store_failure(&error) => return Err(error),
                     Err(error) => {
                         tracing::warn!(target: LOG_TARGET, %error, %realm, group_id = %id, "a deletion step failed; will retry");
-                        return ctx.record_failure();
+                        ctx.record_failure();
+                        break;
                     }
                 }
             }
         }
+        Ok(())
     }
 }
 

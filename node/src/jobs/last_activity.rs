@@ -2,11 +2,13 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Freshness, StoreError, StoreRequest};
+use raft_store_core::{Freshness, StoreRequest};
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
 use woad_identity::clients::client::{PendingSecretUse, write_secret_uses};
-use woad_identity::lifecycle::activity;
+use woad_identity::lifecycle::activity::{self, ActiveSubject};
+
+use super::realm_batches;
 
 /// The log target of released versions, which operators' log filters may name.
 const LOG_TARGET: &str = "woad::jobs::uses";
@@ -18,8 +20,11 @@ const FLUSHES_PER_HOUR: u64 = 60;
 
 /// The number of users and clients that are looked up together, to keep request latency low.
 const LOOKUP_BATCH_SIZE: usize = 1000;
-/// The number of users and clients per transaction. Each takes a few of the 1024 mutations that a transaction may hold.
-const WRITE_BATCH_SIZE: usize = 100;
+/// The number of users and clients per transaction. Each takes up to a dozen of the 1024 mutations that a transaction
+/// may hold.
+const WRITE_BATCH_SIZE: usize = 50;
+/// The number of client secrets per transaction. Client records can be large.
+const SECRET_BATCH_SIZE: usize = 10;
 
 /// Runs until `stop` is cancelled.
 pub(super) async fn run(services: Services, stop: CancellationToken) {
@@ -29,39 +34,47 @@ pub(super) async fn run(services: Services, stop: CancellationToken) {
         let tracker = &services.secret_uses;
         let uses =
             if flush_count.is_multiple_of(FLUSHES_PER_HOUR) { tracker.drain() } else { tracker.drain_rotating() };
-        flush_secret_uses(&services, &uses).await;
-        if let Err(error) = flush(&services).await {
-            tracing::debug!(target: LOG_TARGET, %error, "failed to record the last activity of users and clients");
-        }
+        flush_secret_uses(&services, uses).await;
+        flush(&services).await;
     }
 }
 
 /// Records the last uses of client secrets. Those that cannot be written are kept for a later flush.
-async fn flush_secret_uses(services: &Services, uses: &[PendingSecretUse]) {
-    // Client records can be large, so fewer fit in a transaction.
-    for batch in uses.chunks(WRITE_BATCH_SIZE / 10) {
-        let request = StoreRequest::new("uses");
-        if let Err(error) = services.store.transact(&request, |tx| write_secret_uses(tx, batch)).await {
-            tracing::debug!(target: LOG_TARGET, %error, "failed to record the last use of client secrets");
-            for (realm, client, secret_use) in uses {
-                services.secret_uses.record(realm, client.as_str(), *secret_use);
-            }
-            return;
+async fn flush_secret_uses(services: &Services, mut uses: Vec<PendingSecretUse>) {
+    uses.sort_by(|left, right| left.0.cmp(&right.0));
+    let request = StoreRequest::new("uses");
+    let store = &services.store;
+    let failed = realm_batches::write(store, &request, &uses, SECRET_BATCH_SIZE, |used| &used.0, write_secret_uses);
+    for (batch, error) in failed.await {
+        tracing::debug!(target: LOG_TARGET, %error, "failed to record the last use of client secrets");
+        for (realm, client, secret_use) in batch {
+            services.secret_uses.record(realm, client.as_str(), *secret_use);
         }
     }
 }
 
 /// Records the users and clients that were active since the last flush.
-async fn flush(services: &Services) -> Result<(), StoreError> {
+async fn flush(services: &Services) {
     let request = StoreRequest::new("uses");
-    for active in services.activity.drain().chunks(LOOKUP_BATCH_SIZE) {
-        let due_subjects =
-            services.store.view(&request, Freshness::Local, |view| activity::filter_due(view, active)).await?.value;
-        for batch in due_subjects.chunks(WRITE_BATCH_SIZE) {
-            services.store.transact(&request, |tx| activity::write(tx, batch)).await?;
+    let store = &services.store;
+    let active = services.activity.drain();
+    let lookups: Vec<&[ActiveSubject]> = active
+        .chunk_by(|left, right| left.0 == right.0)
+        .flat_map(|subjects| subjects.chunks(LOOKUP_BATCH_SIZE))
+        .collect();
+    let mut due: Vec<ActiveSubject> = Vec::new();
+    for subjects in lookups {
+        match store.view(&request, Freshness::Local, |view| activity::filter_due(view, subjects)).await {
+            Ok(response) => due.extend(response.value),
+            Err(error) => {
+                tracing::debug!(target: LOG_TARGET, %error, "failed to read the last activity of users and clients");
+            }
         }
     }
-    Ok(())
+    let failed = realm_batches::write(store, &request, &due, WRITE_BATCH_SIZE, |subject| &subject.0, activity::write);
+    for (_, error) in failed.await {
+        tracing::debug!(target: LOG_TARGET, %error, "failed to record the last activity of users and clients");
+    }
 }
 
 #[cfg(test)]
@@ -70,6 +83,7 @@ mod tests {
     use raft_store_core::{Read as _, Store, Timestamp, TxDecision};
     use woad_identity::lifecycle::expiry::LifecycleSubject;
     use woad_identity::lifecycle::last_use::{self, TimestampKey};
+    use woad_identity::realms::realm::{Realm, Realms};
     use woad_identity::users::user::{User, Users};
     use woad_identity::{RealmId, UserId};
 
@@ -85,6 +99,7 @@ mod tests {
         let unknown_user = UserId([2; 16]);
         let row = User { user_name: "mira".into(), status: 1, ..User::default() };
         let put = memory.run(|tx| {
+            tx.put::<Realms>(realm.clone(), Realm::default())?.unwrap();
             tx.put::<Users>((realm.clone(), mira), row.clone())?.unwrap();
             Ok(TxDecision::Commit(()))
         });
@@ -100,7 +115,7 @@ mod tests {
                 services.activity.record(&realm, LifecycleSubject::User(mira));
             }
             services.activity.record(&realm, LifecycleSubject::User(unknown_user));
-            flush(&services).await.unwrap();
+            flush(&services).await;
             assert_eq!(revision() != before, hours != 23);
             assert_eq!(last_used_at(mira) == Some(now), hours != 23);
         }

@@ -5,21 +5,20 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use raft_store_core::{AbortError, Freshness, StoreError, TxDecision, View};
+use raft_store_core::{AbortError, StoreError, TxDecision, View};
 use tokio::task::JoinSet;
 use woad_connectors::{SourceConnector, SourceRequestContext, ldap_sync, saml_sp};
-use woad_identity::realms::realm;
 use woad_identity::{RealmId, SourceId};
 use woad_identity_sources::saml_sp::store_idps;
 use woad_identity_sources::sync_runs::{self, SyncPlan};
 use woad_identity_sources::{SourceConfig, SourceKind, list_warnings};
 
-use super::{Job, JobContext};
+use super::{JobContext, RealmJob};
 
 /// The log target of released versions, which operators' log filters may name.
 const LOG_TARGET: &str = "woad::jobs::directories";
 
-/// The number of directories that are synchronised concurrently, so that a slow one delays no other.
+/// The number of a realm's sources that are synchronised concurrently, so that a slow one delays no other.
 const MAX_CONCURRENT_SYNCS: usize = 4;
 /// The interval between counts of source warnings.
 const WARNING_COUNT_INTERVAL: Duration = Duration::from_secs(5);
@@ -27,7 +26,7 @@ const WARNING_COUNT_INTERVAL: Duration = Duration::from_secs(5);
 /// The job that synchronises identity sources.
 #[derive(Default)]
 pub(super) struct SourceSyncJob {
-    /// The running synchronisations, which are aborted when this node loses leadership.
+    /// The running synchronisations, which are aborted when this node loses leadership or the realm is deleted.
     runs: JoinSet<()>,
     progress: Arc<Mutex<SyncProgress>>,
     last_counted: Option<Instant>,
@@ -35,13 +34,13 @@ pub(super) struct SourceSyncJob {
 
 #[derive(Clone, Default)]
 struct SyncProgress {
-    running: BTreeSet<(RealmId, SourceId)>,
+    running: BTreeSet<SourceId>,
     /// When the last synchronisation of each source completed.
-    finished_at: BTreeMap<(RealmId, SourceId), Instant>,
+    finished_at: BTreeMap<SourceId, Instant>,
 }
 
 /// Marks a source as being synchronised until it is dropped.
-struct SyncGuard(Arc<Mutex<SyncProgress>>, (RealmId, SourceId));
+struct SyncGuard(Arc<Mutex<SyncProgress>>, SourceId);
 
 impl Drop for SyncGuard {
     fn drop(&mut self) {
@@ -49,12 +48,20 @@ impl Drop for SyncGuard {
     }
 }
 
-fn list_sources(view: &View<'_>) -> Result<Vec<SourceConfig>, AbortError> {
-    let mut sources = Vec::new();
-    for realm in realm::list(view)? {
-        sources.extend(SourceConfig::list(view, &realm.key)?);
+/// Returns a source's connector and plan if a synchronisation is due and not running yet.
+fn find_due_sync(
+    ctx: &JobContext,
+    view: &View<'_>,
+    source: &SourceConfig,
+    progress: &SyncProgress,
+) -> Result<Option<(Arc<SourceConnector>, SyncPlan)>, AbortError> {
+    if progress.running.contains(&source.id) {
+        return Ok(None);
     }
-    Ok(sources)
+    let elapsed = progress.finished_at.get(&source.id).map(Instant::elapsed);
+    let plan = sync_runs::find_due(view, source)?.or(store_idps::find_due(view, source, elapsed)?);
+    let Some(plan) = plan else { return Ok(None) };
+    Ok(SourceConnector::get(&ctx.services, view, &source.realm, &source.id)?.map(|connector| (connector, plan)))
 }
 
 async fn sync_source(ctx: JobContext, connector: Arc<SourceConnector>, plan: SyncPlan, running: SyncGuard) {
@@ -81,9 +88,9 @@ async fn sync_source(ctx: JobContext, connector: Arc<SourceConnector>, plan: Syn
 }
 
 /// Removes the SAML IdPs of metadata sources that no identity source refers to any more.
-async fn remove_orphaned_idps(ctx: &JobContext) -> Result<(), StoreError> {
+async fn remove_orphaned_idps(ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
     while !ctx.is_cancelled() {
-        let keys = ctx.store().view(&ctx.request(), Freshness::Local, store_idps::find_orphans).await?.value;
+        let keys = ctx.read(|view| store_idps::find_orphans(view, realm)).await?;
         if keys.is_empty() {
             break;
         }
@@ -94,51 +101,50 @@ async fn remove_orphaned_idps(ctx: &JobContext) -> Result<(), StoreError> {
     Ok(())
 }
 
-impl Job for SourceSyncJob {
+impl RealmJob for SourceSyncJob {
     const NAME: &'static str = "directories";
     const INTERVAL: Duration = Duration::from_millis(500);
 
-    async fn run_round(&mut self, ctx: &JobContext) {
+    async fn run_round(&mut self, ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
         while self.runs.try_join_next().is_some() {}
         // Read before the view, so that a run that finishes in between does not appear to be due again.
-        let SyncProgress { running, finished_at } = self.progress.lock().clone();
-        let count_warnings = self.last_counted.is_none_or(|counted_at| counted_at.elapsed() >= WARNING_COUNT_INTERVAL);
-        let scan = |view: &View<'_>| {
+        let progress = self.progress.lock().clone();
+        let scan = ctx.read(|view| {
             let mut due_syncs = Vec::new();
-            let mut warnings = 0;
-            for source in list_sources(view)? {
-                warnings += if count_warnings {
-                    list_warnings(view, &source)?.iter().filter(|warning| warning.is_alerting()).count()
-                } else {
-                    0
-                };
-                let key = (source.realm.clone(), source.id.clone());
-                let plan = sync_runs::find_due(view, &source)?.or(store_idps::find_due(
-                    view,
-                    &source,
-                    finished_at.get(&key).map(Instant::elapsed),
-                )?);
-                if let Some(plan) = plan.filter(|_| !running.contains(&key)) {
-                    due_syncs.extend(
-                        SourceConnector::get(&ctx.services, view, &key.0, &key.1)?
-                            .map(|connector| (key, connector, plan)),
-                    );
+            let mut unreadable = Vec::new();
+            for source in SourceConfig::list(view, realm)? {
+                match find_due_sync(ctx, view, &source, &progress) {
+                    Ok(due_sync) => due_syncs.extend(due_sync),
+                    Err(error) => unreadable.push((source.id.clone(), error.to_string())),
                 }
             }
-            Ok((due_syncs, warnings))
-        };
-        let Ok(scanned) = ctx.store().view(&ctx.request(), Freshness::Local, scan).await else { return };
-        let (due_syncs, warnings) = scanned.value;
-        if count_warnings {
-            self.last_counted = Some(Instant::now());
-            ctx.metrics.source_warnings.set(i64::try_from(warnings).unwrap_or(i64::MAX));
-            if remove_orphaned_idps(ctx).await.is_err() {
-                ctx.record_failure();
-            }
+            Ok((due_syncs, unreadable))
+        });
+        let (due_syncs, unreadable) = scan.await?;
+        let free_slots = MAX_CONCURRENT_SYNCS.saturating_sub(progress.running.len());
+        for (connector, plan) in due_syncs.into_iter().take(free_slots) {
+            let id = connector.source().id.clone();
+            self.progress.lock().running.insert(id.clone());
+            self.runs.spawn(sync_source(ctx.clone(), connector, plan, SyncGuard(Arc::clone(&self.progress), id)));
         }
-        for (key, connector, plan) in due_syncs.into_iter().take(MAX_CONCURRENT_SYNCS.saturating_sub(running.len())) {
-            self.progress.lock().running.insert(key.clone());
-            self.runs.spawn(sync_source(ctx.clone(), connector, plan, SyncGuard(Arc::clone(&self.progress), key)));
+        if self.last_counted.is_some_and(|counted_at| counted_at.elapsed() < WARNING_COUNT_INTERVAL) {
+            return Ok(());
         }
+        self.last_counted = Some(Instant::now());
+        for (id, error) in unreadable {
+            tracing::warn!(target: LOG_TARGET, %realm, manager = %id, %error, "an identity source could not be read; will retry");
+            ctx.record_failure();
+        }
+        let warnings = ctx.read(|view| count_warnings(view, realm)).await?;
+        ctx.metrics.source_warnings.set(realm, warnings);
+        remove_orphaned_idps(ctx, realm).await
     }
+}
+
+fn count_warnings(view: &View<'_>, realm: &RealmId) -> Result<usize, AbortError> {
+    let mut count = 0;
+    for source in SourceConfig::list(view, realm)? {
+        count += list_warnings(view, &source)?.iter().filter(|warning| warning.is_alerting()).count();
+    }
+    Ok(count)
 }

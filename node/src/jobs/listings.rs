@@ -1,7 +1,8 @@
-//! Keeps each node's user and group lists up to date with the state, so that list requests are fast.
+//! Keeps each node's in-memory lists up to date with the state, and loads its index of keys by revision.
 
 use std::time::Duration;
 
+use raft_store_core::{Freshness, StoreRequest, recent_writes};
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
 
@@ -12,7 +13,10 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 pub(super) async fn run(services: Services, stop: CancellationToken) {
     while !stop.is_cancelled() {
         // A store that cannot be read now may be readable later. Requests report the error in the meantime.
-        if services.listings.refresh(&services.store).await.unwrap_or(true) {
+        let are_lists_complete = services.listings.refresh(&services.store).await.unwrap_or(true);
+        let request = StoreRequest::new("listings");
+        let loaded = services.store.view(&request, Freshness::Local, recent_writes::load_step).await;
+        if are_lists_complete && loaded.map_or(true, |loaded| loaded.value) {
             drop(tokio::time::timeout(POLL_INTERVAL, stop.cancelled()).await);
         } else {
             tokio::task::yield_now().await;

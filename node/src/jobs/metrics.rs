@@ -1,9 +1,11 @@
 //! Job metrics.
 
 use prometheus::core::Collector;
-use prometheus::{IntCounterVec, IntGauge, Opts};
+use prometheus::{IntCounterVec, Opts};
+use woad_identity::RealmId;
 
 use super::backpressure::BackpressureTracker;
+use super::realm_gauge::RealmGauge;
 use super::{JOBS, OutboxMetrics};
 
 /// The metrics of all background jobs.
@@ -11,12 +13,12 @@ use super::{JOBS, OutboxMetrics};
 pub struct JobMetrics {
     steps: IntCounterVec,
     pub(super) backpressure: BackpressureTracker,
-    pub(super) pending_deletions: IntGauge,
-    pub(super) expiring_certificates: IntGauge,
-    pub(super) expiries_awaiting_approval: IntGauge,
-    pub(super) reviews_held: IntGauge,
-    pub(super) source_warnings: IntGauge,
-    pub(super) saml_warnings: IntGauge,
+    pub(super) pending_deletions: RealmGauge,
+    pub(super) expiring_certificates: RealmGauge,
+    pub(super) expiries_awaiting_approval: RealmGauge,
+    pub(super) reviews_held: RealmGauge,
+    pub(super) source_warnings: RealmGauge,
+    pub(super) saml_warnings: RealmGauge,
     pub(super) outbox: OutboxMetrics,
 }
 
@@ -33,30 +35,30 @@ impl JobMetrics {
                 steps.with_label_values(&[job.name, outcome]);
             }
         }
-        let pending_deletions = IntGauge::new(
+        let pending_deletions = RealmGauge::new(
             "woad_user_deletions_pending",
             "Deleted users whose records are not yet fully removed; counted by the leader, 0 elsewhere.",
         )?;
-        let expiring_certificates = IntGauge::new(
+        let expiring_certificates = RealmGauge::new(
             "woad_certificates_ending",
             "Certificates linked to users that expire within 30 days or expired in the last 30; counted once a \
              day by the leader, 0 elsewhere.",
         )?;
-        let expiries_awaiting_approval = IntGauge::new(
+        let expiries_awaiting_approval = RealmGauge::new(
             "woad_ends_waiting",
             "Users and clients whose suspension or removal awaits approval because too many are due at the same \
              time; counted by the leader, 0 elsewhere.",
         )?;
-        let reviews_held = IntGauge::new(
+        let reviews_held = RealmGauge::new(
             "woad_reviews_held",
             "Access reviews whose revocations await an administrator's approval; counted by the leader, 0 elsewhere.",
         )?;
-        let source_warnings = IntGauge::new(
+        let source_warnings = RealmGauge::new(
             "woad_identity_manager_warnings",
             "Identity source warnings: secrets, keys and certificates that expire within 30 days, and \
              synchronisations that failed or await approval; counted by the leader, 0 elsewhere.",
         )?;
-        let saml_warnings = IntGauge::new(
+        let saml_warnings = RealmGauge::new(
             "woad_saml_warnings",
             "SAML applications whose certificates expire within 30 days or whose metadata cannot be refreshed, and \
              realms whose identity provider certificate expires as soon; counted by the leader, 0 elsewhere.",
@@ -77,17 +79,31 @@ impl JobMetrics {
     /// Returns the collectors to register.
     #[must_use]
     pub fn collectors(&self) -> Vec<Box<dyn Collector>> {
-        let job_collectors: [Box<dyn Collector>; 8] = [
-            Box::new(self.steps.clone()),
-            Box::new(self.backpressure.gauge.clone()),
-            Box::new(self.pending_deletions.clone()),
-            Box::new(self.expiring_certificates.clone()),
-            Box::new(self.expiries_awaiting_approval.clone()),
-            Box::new(self.reviews_held.clone()),
-            Box::new(self.source_warnings.clone()),
-            Box::new(self.saml_warnings.clone()),
-        ];
-        job_collectors.into_iter().chain(self.outbox.collectors()).collect()
+        let job_collectors: [Box<dyn Collector>; 2] =
+            [Box::new(self.steps.clone()), Box::new(self.backpressure.gauge.clone())];
+        let gauges = self.realm_gauges().map(|sum| Box::new(sum.gauge.clone()) as Box<dyn Collector>);
+        job_collectors.into_iter().chain(gauges).chain(self.outbox.collectors()).collect()
+    }
+
+    const fn realm_gauges(&self) -> [&RealmGauge; 6] {
+        [
+            &self.pending_deletions,
+            &self.expiring_certificates,
+            &self.expiries_awaiting_approval,
+            &self.reviews_held,
+            &self.source_warnings,
+            &self.saml_warnings,
+        ]
+    }
+
+    /// Removes a deleted realm from all gauges.
+    pub(super) fn forget_realm(&self, realm: &RealmId) {
+        for job in JOBS {
+            self.backpressure.set(job.name, realm, false);
+        }
+        for gauge in self.realm_gauges() {
+            gauge.set(realm, 0);
+        }
     }
 
     pub(super) fn record_step(&self, job: &str, outcome: &str) {
@@ -97,12 +113,7 @@ impl JobMetrics {
     /// Resets the gauges that only the leader maintains.
     pub(super) fn reset_leader_gauges(&self) {
         self.backpressure.clear();
-        self.pending_deletions.set(0);
-        self.expiring_certificates.set(0);
-        self.expiries_awaiting_approval.set(0);
-        self.reviews_held.set(0);
-        self.source_warnings.set(0);
-        self.saml_warnings.set(0);
+        self.realm_gauges().into_iter().for_each(RealmGauge::clear);
         self.outbox.reset_counts();
     }
 

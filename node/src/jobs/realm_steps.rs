@@ -1,18 +1,11 @@
-//! Runs a round of a job that queues emails realm by realm. A realm whose queue is full, or whose step fails, delays no
-//! other realm.
+//! Runs the steps of a job that queues emails for a realm.
 
-use std::collections::BTreeSet;
-
-use raft_store_core::{Freshness, StoreError};
+use raft_store_core::StoreError;
 use woad_identity::RealmId;
-use woad_identity::realms::realm;
 
 use super::JobContext;
 
-/// The maximum number of steps for one realm before the next realm's turn.
-const MAX_STEPS_PER_TURN: usize = 64;
-
-/// The result of one step for one realm.
+/// The result of one step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum StepProgress {
     /// Nothing is due.
@@ -30,34 +23,19 @@ impl StepProgress {
     }
 }
 
-/// Runs steps for each realm, and reports the realms for which the job is held back.
+/// Runs steps until nothing is due or the outbox is full, and reports whether the job is held back.
 pub(super) async fn run<Step: Future<Output = Result<StepProgress, StoreError>>>(
     ctx: &JobContext,
-    step: impl Fn(RealmId) -> Step,
-) {
-    let Ok(realms) = ctx.store().view(&ctx.request(), Freshness::Local, |view| realm::list(view)).await else {
-        return ctx.record_failure();
-    };
-    let mut held_realms = BTreeSet::new();
-    for realm in realms.value.into_iter().map(|realm| realm.key) {
-        for _ in 0..MAX_STEPS_PER_TURN {
-            if ctx.is_cancelled() {
-                return;
-            }
-            match step(realm.clone()).await {
-                Ok(StepProgress::Advanced) => {
-                    ctx.record_success();
-                    continue;
-                }
-                Ok(StepProgress::Idle) => {}
-                Ok(StepProgress::OutboxFull) => drop(held_realms.insert(realm.clone())),
-                Err(error) => {
-                    tracing::warn!(%error, %realm, job = ctx.job, "a job failed to queue its emails; will retry");
-                    ctx.record_failure();
-                }
-            }
+    realm: &RealmId,
+    step: impl Fn() -> Step,
+) -> Result<(), StoreError> {
+    while !ctx.is_cancelled() {
+        let progress = step().await?;
+        if progress != StepProgress::Advanced {
+            ctx.report_backpressure(realm, progress == StepProgress::OutboxFull);
             break;
         }
+        ctx.record_success();
     }
-    ctx.report_backpressure(held_realms);
+    Ok(())
 }

@@ -2,12 +2,11 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Freshness, StoreError};
+use raft_store_core::StoreError;
 use woad_authorization::sweep::SweepCursor;
-use woad_http::WorkPacer;
-use woad_identity::realms::realm;
+use woad_identity::RealmId;
 
-use super::{Job, JobContext};
+use super::{JobContext, RealmJob};
 
 /// The log target of released versions, which operators' log filters may name.
 const LOG_TARGET: &str = "woad::jobs::role_remains";
@@ -19,29 +18,32 @@ pub(super) struct CleanupJob {
     has_waited: bool,
 }
 
-impl Job for CleanupJob {
+impl RealmJob for CleanupJob {
     const NAME: &'static str = "role-remains";
     const INTERVAL: Duration = Duration::from_secs(3600);
 
-    async fn run_round(&mut self, ctx: &JobContext) {
+    async fn run_round(&mut self, ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
         if std::mem::replace(&mut self.has_waited, true)
-            && let Err(error) = sweep_realms(ctx).await
+            && let Err(error) = sweep_realm(ctx, realm).await
         {
-            tracing::warn!(target: LOG_TARGET, %error, "failed to remove the remaining records of deleted roles; will retry");
+            // The runner would retry within seconds, and read all the records again each time.
+            tracing::warn!(target: LOG_TARGET, %error, %realm, "failed to remove the remaining records of deleted roles; will retry");
             ctx.record_failure();
         }
+        Ok(())
     }
 }
 
-async fn sweep_realms(ctx: &JobContext) -> Result<(), StoreError> {
-    let mut pace = WorkPacer::default();
-    for realm in ctx.store().view(&ctx.request(), Freshness::Local, |view| realm::list(view)).await?.value {
-        let mut next = Some(SweepCursor::default());
-        while let Some(sweep) = next.filter(|_| !ctx.is_cancelled()) {
-            next = ctx.store().transact(&ctx.request(), |tx| sweep.step(tx, &realm.key)).await?.value;
-            pace.pause().await;
-        }
-        ctx.record_success();
+async fn sweep_realm(ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
+    let mut next = Some(SweepCursor::default());
+    while let Some(sweep) = next.filter(|_| !ctx.is_cancelled()) {
+        let page = ctx.scan_step(|view| sweep.examine(view, realm)).await?;
+        next = if page.has_obsolete_records() {
+            ctx.store().transact(&ctx.request(), |tx| sweep.step(tx, realm)).await?.value
+        } else {
+            page.next
+        };
     }
+    ctx.record_success();
     Ok(())
 }

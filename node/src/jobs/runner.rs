@@ -8,8 +8,8 @@ use futures::future::BoxFuture;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
-use super::Job;
 use super::context::JobContext;
+use super::{Job, RealmJob, realm_runner};
 
 /// The log target of released versions, which operators' log filters may name.
 const LOG_TARGET: &str = "woad::jobs::lead";
@@ -29,6 +29,11 @@ pub(super) struct JobDefinition {
 /// Creates the list entry for a job type.
 pub(super) const fn declare<J: Job>() -> JobDefinition {
     JobDefinition { name: J::NAME, start: |ctx| run_rounds::<J>(ctx).boxed() }
+}
+
+/// Creates the list entry for a job type that runs separately for each realm.
+pub(super) const fn declare_per_realm<J: RealmJob>() -> JobDefinition {
+    JobDefinition { name: J::NAME, start: |ctx| realm_runner::run::<J>(ctx).boxed() }
 }
 
 /// Runs the jobs whenever this node is the leader, until the node stops.

@@ -3,60 +3,67 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Freshness, StoreError};
+use raft_store_core::StoreError;
+use woad_identity::RealmId;
 use woad_identity::clients::client::registration;
 
-use super::{Job, JobContext};
+use super::store_errors::is_store_failure;
+use super::{JobContext, RealmJob};
 
 /// The maximum number of steps in one round. The next round continues.
 const MAX_STEPS_PER_ROUND: usize = 64;
+/// The number of clients that one step deletes.
+const BATCH_SIZE: usize = 10;
 
 /// The job that deletes unused dynamically registered clients.
 #[derive(Default)]
 pub(super) struct UnusedClientsJob;
 
-impl Job for UnusedClientsJob {
+impl RealmJob for UnusedClientsJob {
     const NAME: &'static str = "unused_clients";
     const INTERVAL: Duration = Duration::from_secs(2);
 
-    async fn run_round(&mut self, ctx: &JobContext) {
+    async fn run_round(&mut self, ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
+        let caller = ctx.caller();
+        let mut failed = Vec::new();
+        let mut batch_size = BATCH_SIZE;
         for _ in 0..MAX_STEPS_PER_ROUND {
-            if ctx.is_cancelled() {
-                return;
+            let limit = failed.len() + batch_size;
+            let mut batch = ctx.read(|view| registration::list_expired(view, realm, limit)).await?;
+            batch.retain(|key| !failed.contains(key));
+            batch.truncate(batch_size);
+            if batch.is_empty() || ctx.is_cancelled() {
+                break;
             }
-            match delete_batch(ctx).await {
-                Ok(0) => return,
+            let result = ctx.store().transact(&ctx.request(), |tx| registration::expire(tx, &batch, &caller)).await;
+            match result.map(|response| response.value) {
+                Ok(0) => {}
                 Ok(deleted) => {
-                    tracing::info!(deleted, "deleted unused dynamically registered clients");
+                    tracing::info!(%realm, deleted, "deleted unused dynamically registered clients");
                     ctx.record_success();
                 }
+                Err(error) if is_store_failure(&error) => return Err(error),
+                // Continue with single clients until the one that fails is found.
+                Err(_) if batch.len() > 1 => batch_size = 1,
                 Err(error) => {
-                    tracing::warn!(%error, "failed to delete unused clients; will retry");
-                    return ctx.record_failure();
+                    tracing::warn!(%error, %realm, "failed to delete unused clients; will retry");
+                    ctx.record_failure();
+                    failed.extend(batch);
+                    batch_size = BATCH_SIZE;
                 }
             }
         }
+        Ok(())
     }
-}
-
-/// Deletes one batch of clients, and returns their number.
-async fn delete_batch(ctx: &JobContext) -> Result<usize, StoreError> {
-    let request = ctx.request();
-    let expired_clients = ctx.store().view(&request, Freshness::Local, registration::list_expired).await?.value;
-    if expired_clients.is_empty() {
-        return Ok(0);
-    }
-    let caller = ctx.caller();
-    Ok(ctx.store().transact(&request, |tx| registration::expire(tx, &expired_clients, &caller)).await?.value)
 }
 
 #[cfg(test)]
 mod tests {
     use raft_store_core::memory::MemoryStore;
     use raft_store_core::{Timestamp, TxDecision};
+    use woad_identity::ClientId;
     use woad_identity::clients::client::registration::{ClientRegistration, Registrations};
     use woad_identity::clients::client::{Client, Clients};
-    use woad_identity::{ClientId, RealmId};
 
     use super::*;
 
@@ -83,9 +90,11 @@ mod tests {
             created.unwrap();
         }
         let ctx = JobContext::for_test(&memory, UnusedClientsJob::NAME);
-        UnusedClientsJob.run_round(&ctx).await;
+        UnusedClientsJob.run_round(&ctx, &RealmId::parse("vo-2").unwrap()).await.unwrap();
+        assert_eq!(ctx.metrics.steps(UnusedClientsJob::NAME, "done"), 0, "another realm's task finds no work");
+        UnusedClientsJob.run_round(&ctx, &realm).await.unwrap();
         let final_state = memory.with_view(|view| {
-            Ok((view.count(<Clients as raft_store_core::Table>::ID)?, registration::list_expired(view)?))
+            Ok((view.count(<Clients as raft_store_core::Table>::ID)?, registration::list_expired(view, &realm, 9)?))
         });
         assert_eq!(final_state.unwrap(), (2, vec![]));
         assert_eq!(ctx.metrics.steps(UnusedClientsJob::NAME, "done"), 3);

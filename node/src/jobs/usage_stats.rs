@@ -8,6 +8,8 @@ use tokio_util::sync::CancellationToken;
 use woad_http::Services;
 use woad_identity::events::stats;
 
+use super::realm_batches;
+
 /// The log target of released versions, which operators' log filters may name.
 const LOG_TARGET: &str = "woad::jobs::figures";
 
@@ -55,18 +57,20 @@ async fn cluster_time(services: &Services) -> Result<Timestamp, StoreError> {
 
 /// Writes each client's token count since the last flush.
 async fn flush_client_counts(services: &Services, day: u32) {
-    for batch in services.tokens_by_client.drain().chunks(BATCH_SIZE) {
-        match services
-            .store
-            .transact(&StoreRequest::new("figures"), |tx| stats::write_client_counts(tx, day, batch))
-            .await
-        {
-            // The write may have succeeded. Undercounting is better than counting twice.
-            Ok(_) | Err(StoreError::OutcomeUnknown { .. }) => {}
-            Err(_) => {
-                for (realm, client, tokens) in batch {
-                    services.tokens_by_client.record(realm, client, *tokens);
-                }
+    let request = StoreRequest::new("figures");
+    let counts = services.tokens_by_client.drain();
+    let failed = realm_batches::write(
+        &services.store,
+        &request,
+        &counts,
+        BATCH_SIZE,
+        |count| &count.0,
+        |tx, batch| stats::write_client_counts(tx, day, batch),
+    );
+    for (batch, error) in failed.await {
+        if is_unwritten(&error) {
+            for (realm, client, tokens) in batch {
+                services.tokens_by_client.record(realm, client, *tokens);
             }
         }
     }
@@ -75,19 +79,29 @@ async fn flush_client_counts(services: &Services, day: u32) {
 /// Writes the counts since the last flush.
 async fn flush_counts(services: &Services, node: u64, day: u32) -> Result<(), StoreError> {
     let request = StoreRequest::new("figures");
+    let counts = services.stats.drain();
+    let failed = realm_batches::write(
+        &services.store,
+        &request,
+        &counts,
+        BATCH_SIZE,
+        |count| &count.0,
+        |tx, batch| stats::write_counts(tx, node, day, batch),
+    );
     let mut outcome = Ok(());
-    for batch in services.stats.drain().chunks(BATCH_SIZE) {
-        match services.store.transact(&request, |tx| stats::write_counts(tx, node, day, batch)).await {
-            Ok(_) => {}
-            // The write may have succeeded. Undercounting is better than counting twice.
-            Err(error @ StoreError::OutcomeUnknown { .. }) => outcome = Err(error),
-            Err(error) => {
-                services.stats.put_back(batch);
-                outcome = Err(error);
-            }
+    for (batch, error) in failed.await {
+        if is_unwritten(&error) {
+            services.stats.put_back(batch);
         }
+        outcome = Err(error);
     }
     outcome
+}
+
+/// Returns whether a failed write certainly had no effect. Otherwise its counts are dropped, because undercounting is
+/// better than counting twice.
+const fn is_unwritten(error: &StoreError) -> bool {
+    !matches!(error, StoreError::OutcomeUnknown { .. })
 }
 
 #[cfg(test)]
@@ -95,9 +109,10 @@ mod tests {
     use std::sync::Arc;
 
     use raft_store_core::memory::MemoryStore;
-    use raft_store_core::{DAY_MS, Store};
+    use raft_store_core::{DAY_MS, Store, TxDecision};
     use woad_identity::RealmId;
     use woad_identity::events::stats::DailyStats;
+    use woad_identity::realms::realm::{Realm, Realms};
 
     use super::*;
 
@@ -108,6 +123,7 @@ mod tests {
         let metrics = woad_http::Metrics::register(&prometheus::Registry::new()).unwrap();
         let services = Services::new(Store::new(Arc::<MemoryStore>::clone(&memory)), metrics);
         let realm = RealmId::parse("vo").unwrap();
+        memory.run(|tx| tx.put::<Realms>(realm.clone(), Realm::default()).map(TxDecision::Commit)).unwrap().unwrap();
         let stop = CancellationToken::new();
         let task = tokio::spawn(run(services.clone(), 7, stop.clone()));
         let record_tokens = || (0..1_000).for_each(|_| services.stats.record_token(&realm));

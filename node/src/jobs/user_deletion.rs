@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Freshness, StoreError};
+use raft_store_core::StoreError;
 use woad_identity::users::user::{self, PurgeProgress};
 use woad_identity::{RealmId, UserId};
 
-use super::{Job, JobContext};
+use super::store_errors::is_store_failure;
+use super::{JobContext, RealmJob};
 
 /// The log target of released versions, which operators' log filters may name.
 const LOG_TARGET: &str = "woad::jobs::deletions";
@@ -19,35 +20,38 @@ const MAX_STEPS_PER_TURN: usize = 64;
 #[derive(Default)]
 pub(super) struct UserDeletionJob;
 
-impl Job for UserDeletionJob {
+impl RealmJob for UserDeletionJob {
     const NAME: &'static str = "user_deletion";
     // Nothing waits for this job: a deleted user is gone before the remaining records are.
     const INTERVAL: Duration = Duration::from_secs(2);
 
-    async fn run_round(&mut self, ctx: &JobContext) {
-        let result = ctx.store().view(&ctx.request(), Freshness::Local, user::list_being_deleted).await;
-        let Ok(result) = result else { return ctx.record_failure() };
-        let pending = result.value;
-        ctx.metrics.pending_deletions.set(i64::try_from(pending.len()).unwrap_or(i64::MAX));
-        for (realm, id) in pending {
+    async fn run_round(&mut self, ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
+        let pending = ctx.read(|view| user::list_being_deleted(view, realm)).await?;
+        let mut remaining = pending.len();
+        ctx.metrics.pending_deletions.set(realm, remaining);
+        for id in pending {
             for _ in 0..MAX_STEPS_PER_TURN {
                 if ctx.is_cancelled() {
-                    return;
+                    return Ok(());
                 }
-                match run_step(ctx, &realm, id).await {
+                match run_step(ctx, realm, id).await {
                     Ok(PurgeProgress::More) => ctx.record_success(),
                     Ok(PurgeProgress::Done) => {
                         ctx.record_success();
-                        ctx.metrics.pending_deletions.dec();
+                        remaining -= 1;
+                        ctx.metrics.pending_deletions.set(realm, remaining);
                         break;
                     }
+                    Err(error) if is_store_failure(&error) => return Err(error),
                     Err(error) => {
                         tracing::warn!(target: LOG_TARGET, %error, realm = %realm, user = %id, "a deletion step failed; will retry");
-                        return ctx.record_failure();
+                        ctx.record_failure();
+                        break;
                     }
                 }
             }
         }
+        Ok(())
     }
 }
 
@@ -96,7 +100,9 @@ mod tests {
         let other = JobContext::for_test(&memory, UserDeletionJob::NAME);
         let mut first_job = UserDeletionJob;
         let mut second_job = UserDeletionJob;
-        tokio::join!(first_job.run_round(&ctx), second_job.run_round(&other));
+        first_job.run_round(&ctx, &RealmId::parse("vo-2").unwrap()).await.unwrap();
+        assert_eq!(ctx.metrics.steps(UserDeletionJob::NAME, "done"), 0, "another realm's task finds no work");
+        tokio::try_join!(first_job.run_round(&ctx, &realm), second_job.run_round(&other, &realm)).unwrap();
 
         let remaining_rows = |id: UserId| {
             let user_key = (realm.clone(), id);

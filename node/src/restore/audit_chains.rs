@@ -22,7 +22,7 @@ pub(super) struct AuditChainCheck {
 impl AuditChainCheck {
     pub(super) fn verify(view: &View<'_>) -> Result<Self, AbortError> {
         let mut check = Self::default();
-        let realms = realm::list(view)?.into_iter().map(|realm| realm.key.to_string());
+        let realms = realm::list_recoverable(view)?.into_iter().map(|realm| realm.key.to_string());
         for chain in iter::once(String::new()).chain(realms) {
             if let Some(number) = check.find_break(view, &chain)? {
                 let label =

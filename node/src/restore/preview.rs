@@ -2,9 +2,10 @@
 
 use std::io::{self, Write};
 
-use raft_store_core::{ClusterLevel, Revision, Timestamp};
+use raft_store_core::{ClusterLevel, DAY_SECS, Revision, Timestamp};
 use woad_backup::{BackupCatalogue, IncarnationBackups};
-use woad_identity::restore::{RestorePlan, Restriction, summarise_revocations};
+use woad_identity::realms::realm::DEFAULT_KEEP_SECONDS;
+use woad_identity::restore::{DeletedRealm, RestorePlan, Restriction, summarise_revocations};
 
 use super::RestoreArgs;
 use super::parse_restore_point::format_utc;
@@ -86,6 +87,25 @@ fn write_reverted(reverted: &[Restriction], limit: usize, out: &mut impl Write) 
     Ok(())
 }
 
+fn write_deleted_realms(realms: &[DeletedRealm], out: &mut impl Write) -> io::Result<()> {
+    for DeletedRealm { id, was_purged } in realms {
+        writeln!(
+            out,
+            "\nRealm {id} is restored as deleted. It is kept for at least {} more days; to put it into service, run: \
+             woadctl realm recover {id}",
+            DEFAULT_KEEP_SECONDS / DAY_SECS
+        )?;
+        if *was_purged {
+            writeln!(
+                out,
+                "It was purged after the restore point, so it has the keys of that point. A newer realm with the same \
+                 ID is not restored."
+            )?;
+        }
+    }
+    Ok(())
+}
+
 /// Describes the new cluster.
 pub(super) fn write_plan(
     plan: &RestorePlan,
@@ -104,6 +124,7 @@ pub(super) fn write_plan(
     if !plan.reverted_restrictions.is_empty() {
         write_reverted(&plan.reverted_restrictions, if args.list_all { usize::MAX } else { MAX_LISTED }, out)?;
     }
+    write_deleted_realms(&plan.deleted_realms, out)?;
     if !plan.held_deadlines.is_empty() {
         writeln!(out, "\nOn hold, because later changes are lost:")?;
     }

@@ -280,7 +280,7 @@ fn restore_steps<'a>(
         }));
     }
     if args.revoke_tokens {
-        for realm in realm::list(restored_view)? {
+        for realm in realm::list_recoverable(restored_view)? {
             steps.push(boxed_step(move |tx| token::revoke_all(tx, &realm.key, &Caller::system()).map(drop)));
         }
     }

@@ -10,7 +10,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use raft_store_core::{Freshness, StoreRequest};
+use raft_store_core::{Freshness, StoreRequest, View};
 use rustls::ServerConfig;
 use rustls::server::NoServerSessionStorage;
 use rustls::version::{TLS12, TLS13};
@@ -24,6 +24,7 @@ use woad_http::Services;
 use woad_http::server::TlsProvider;
 use woad_identity::VoName;
 use woad_identity::protocols::voms;
+use woad_identity::realms::realm;
 use woad_voms::{AttributeAuthority, VomsMetrics};
 
 use crate::config;
@@ -158,10 +159,19 @@ async fn reconcile_listeners(dependencies: VomsDependencies, tls: TlsProvider, s
     while tasks.join_next().await.is_some() {}
 }
 
-/// Returns the address at which this node should serve each VO.
+/// Returns the address at which this node should serve each VO. The VOs of deleted realms are not served.
 async fn desired_addresses(dependencies: &VomsDependencies) -> io::Result<BTreeMap<VoName, SocketAddr>> {
     let request = StoreRequest::new("voms-listeners");
-    let vos = dependencies.services.store.view(&request, Freshness::Local, |view| voms::list(view)).await;
+    let list_served = |view: &View<'_>| {
+        let mut served = Vec::new();
+        for vo in voms::list(view)? {
+            if realm::get(view, &vo.key.0)?.is_some() {
+                served.push(vo);
+            }
+        }
+        Ok(served)
+    };
+    let vos = dependencies.services.store.view(&request, Freshness::Local, list_served).await;
     let vos = vos.map_err(io::Error::other)?.value;
     let address_of = |name: &VoName, port| dependencies.config.listen_address(name.as_str(), port);
     Ok(vos

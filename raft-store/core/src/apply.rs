@@ -19,7 +19,7 @@ use crate::wire::{self, guard, mutation};
 pub enum ApplyVerdict {
     /// The entry's mutations were written.
     Committed,
-    /// The value at this key had changed.
+    /// The value at this key had changed. For a duplicate, this may be only the start of the key.
     Conflict(Vec<u8>),
     /// The entry's timestamp was after its deadline.
     Late,
@@ -30,6 +30,17 @@ pub enum ApplyVerdict {
 }
 
 impl ApplyVerdict {
+    /// Returns the verdict as it is stored for resends. A conflict keeps only the kind and ID of its key, because the
+    /// rest can identify a user, and an outcome cannot be erased.
+    fn to_stored(&self, level: ClusterLevel) -> Self {
+        match self {
+            Self::Conflict(key) if level >= ClusterLevel::RELEASE_0_4 => {
+                Self::Conflict(key.iter().copied().take(layout::KEY_PREFIX_BYTES).collect())
+            }
+            verdict => verdict.clone(),
+        }
+    }
+
     pub(crate) fn encode(&self) -> (u32, Vec<u8>) {
         match self {
             Self::Committed => (1, Vec::new()),
@@ -120,7 +131,7 @@ pub fn apply(
         }
     }
     if !(Mutant::ConflictForgotten.is_active() && matches!(verdict, ApplyVerdict::Conflict(_))) {
-        outcomes.record(index, entry_timestamp, attempt, &verdict, kv);
+        outcomes.record(index, entry_timestamp, attempt, &verdict.to_stored(position.level), kv);
     }
     Ok(AppliedEntry { attempt, verdict, index, timestamp: entry_timestamp, duplicate: false })
 }
@@ -228,6 +239,7 @@ fn apply_mutation(
                 kv.set(Keyspace::State, key, Some(StoredEvent::erase_body(value)));
             }
         }
+        mutation::Kind::AuditRemove(chain) => remove_empty_audit_chain(kv, chain)?,
     }
     Ok(())
 }
@@ -282,6 +294,18 @@ fn prune_audit_chain(kv: &mut Overlay<'_>, removal: &wire::AuditPrune) -> Result
     let head = ChainHead { count: removal.last_number, digest: last.head };
     let base = ChainBase { head, checkpoint: removal.checkpoint.clone() };
     kv.set(Keyspace::State, base_key, Some(base.to_bytes()));
+    Ok(())
+}
+
+/// Removes the head and base of a chain whose events have all been pruned.
+fn remove_empty_audit_chain(kv: &mut Overlay<'_>, chain: &str) -> Result<(), FatalApplyError> {
+    let (head_key, base_key) = (audit::head_key(chain), audit::base_key(chain));
+    if let (Some(head), Some(base)) = (kv.get(Keyspace::State, &head_key)?, kv.get(Keyspace::State, &base_key)?)
+        && ChainHead::parse(&head)? == ChainBase::parse(&base)?.head
+    {
+        kv.set(Keyspace::State, head_key, None);
+        kv.set(Keyspace::State, base_key, None);
+    }
     Ok(())
 }
 

@@ -59,6 +59,15 @@ pub fn init_cluster_level(tx: &mut Tx<'_>) -> Result<(), AbortError> {
     Ok(())
 }
 
+/// Returns whether an index can be read. A late index cannot until the upgrade is finalised and it is backfilled.
+///
+/// # Errors
+/// When storage fails.
+pub fn is_readable<I: Index>(read: &impl Read) -> Result<bool, AbortError> {
+    Ok(read.level() >= I::SINCE
+        && (I::SINCE <= <I::Table as Table>::SINCE || is_complete(read, &IndexBackfill::for_index::<I>())?))
+}
+
 /// Fails unless the index covers every record. Sets that are read through an index also need this check.
 pub(crate) fn ensure_index_readable<T: Table>(
     read: &impl Read,

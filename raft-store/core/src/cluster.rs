@@ -215,6 +215,59 @@ pub struct RejectedPeer {
     pub count: u64,
 }
 
+/// The state of one member's compaction.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CompactionState {
+    /// The compaction is in progress.
+    Running,
+    /// The data directory no longer holds the deleted data.
+    Done,
+    /// The compaction has finished, but deleted data may remain where it cannot be removed now.
+    Incomplete,
+    /// The compaction stopped early.
+    Failed,
+    /// The member did not respond.
+    Unreachable,
+    /// The member's version cannot compact.
+    Unsupported,
+}
+
+impl CompactionState {
+    /// Returns the state's one-word name.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Running => "running",
+            Self::Done => "done",
+            Self::Incomplete => "incomplete",
+            Self::Failed => "failed",
+            Self::Unreachable => "unreachable",
+            Self::Unsupported => "unsupported",
+        }
+    }
+}
+
+/// The progress or result of one member's compaction.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CompactionStatus {
+    /// The state of the compaction.
+    pub state: CompactionState,
+    /// The current step, or why deleted data may remain. Empty once the compaction is done.
+    pub message: String,
+    /// The size of the member's database and snapshots at the start, once it is known.
+    pub bytes_before: Option<u64>,
+    /// The size of the member's database and snapshots at the end, once it is known.
+    pub bytes_after: Option<u64>,
+}
+
+impl CompactionStatus {
+    /// Creates a status without sizes.
+    #[must_use]
+    pub fn new(state: CompactionState, message: &str) -> Self {
+        Self { state, message: message.to_owned(), bytes_before: None, bytes_after: None }
+    }
+}
+
 /// Handles application-level queries from other members. Returns `None` if it has no information.
 pub type QueryHandler = dyn Fn(&str) -> Option<String> + Send + Sync;
 
@@ -291,6 +344,16 @@ pub trait ClusterControl: Send + Sync {
     /// hashes.
     fn verify<'a>(&'a self, _: &'a StoreRequest) -> BoxFuture<'a, Result<Revision, ClusterError>> {
         Box::pin(async { Err(ClusterError::Unsafe("there are no replicas to compare".to_owned())) })
+    }
+    /// Returns a new log index for [`compact_member`](Self::compact_member), above everything committed so far.
+    fn prepare_compaction<'a>(&'a self, _: &'a StoreRequest) -> BoxFuture<'a, Result<Revision, ClusterError>> {
+        Box::pin(async { Err(ClusterError::Unsafe("there is no data directory to compact".to_owned())) })
+    }
+    /// Makes a member remove from its data directory everything that was deleted before a log index, and returns its
+    /// progress within two seconds. Repeat the call with the same index until the state is no longer
+    /// [`CompactionState::Running`].
+    fn compact_member(&self, node: NodeId, _: Revision) -> BoxFuture<'_, Result<CompactionStatus, ClusterError>> {
+        Box::pin(async move { Err(ClusterError::MemberNotFound(node)) })
     }
 }
 

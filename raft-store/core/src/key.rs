@@ -92,6 +92,10 @@ impl<'a> KeyReader<'a> {
 
 /// A typed key. `write` and `read` are inverses, and the encoded bytes sort in the same order as the keys.
 pub trait Key: Sized + Clone {
+    /// Whether the key begins with a partition key: the ID of something, such as a realm, that owns all keys under it
+    /// and is removed together with them. A tuple is partitioned if its first part is.
+    const IS_PARTITIONED: bool = false;
+
     /// Appends this key's bytes.
     fn write(&self, to: &mut KeyWriter);
     /// Reads a key of this type.
@@ -163,6 +167,8 @@ macro_rules! tuples {
     ($(($($part:ident),*)),*) => {$(
         #[allow(non_snake_case, clippy::unused_unit, unused_variables, reason = "one macro for every arity")]
         impl<$($part: Key),*> Key for ($($part,)*) {
+            const IS_PARTITIONED: bool = matches!([$($part::IS_PARTITIONED,)* false], [true, ..]);
+
             fn write(&self, to: &mut KeyWriter) {
                 let ($($part,)*) = self;
                 $($part.write(to);)*

@@ -46,6 +46,24 @@ pub trait ReadKv: Send + Sync {
     fn changed_keys(&self, _table: TableId, _since: Revision) -> Option<Vec<Box<[u8]>>> {
         None
     }
+
+    /// Returns this replica's index of keys by revision, if it keeps one.
+    fn revision_index(&self) -> Option<&dyn RevisionIndex> {
+        None
+    }
+}
+
+/// A replica's index of keys by the revision of their last write; see [`crate::recent_writes`].
+pub trait RevisionIndex {
+    /// Returns, sorted, at least those physical keys under `prefix` whose revision in the view at `view_revision` is
+    /// above `since`. Returns `None` if they are unknown.
+    fn keys_since(&self, prefix: &[u8], since: Revision, view_revision: Revision) -> Option<Vec<Box<[u8]>>>;
+
+    /// Loads more of the existing keys from a snapshot at `view_revision`. Returns whether the index is complete.
+    ///
+    /// # Errors
+    /// When the storage cannot be read.
+    fn load_step(&self, kv: &dyn ReadKv, view_revision: Revision) -> Result<bool, KvError>;
 }
 
 /// Returns the smallest key greater than every key that starts with `prefix`. Eight `0xff` bytes mean "no bound".

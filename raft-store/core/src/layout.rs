@@ -6,6 +6,9 @@
 use crate::ids::{IndexId, MarkerId, Revision, SetId, TableId, Timestamp};
 use crate::read::AbortError;
 
+/// The length of the kind byte and the ID at the start of a key.
+pub const KEY_PREFIX_BYTES: usize = 3;
+
 /// The kinds of physical key, in storage order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]

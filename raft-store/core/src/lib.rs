@@ -25,6 +25,7 @@ pub mod outcomes;
 mod overlay;
 mod position;
 pub mod read;
+pub mod recent_writes;
 pub mod row;
 mod sandbox;
 pub mod seal;
@@ -56,4 +57,4 @@ pub use table::{
     Table, UniqueIndex,
 };
 pub use tx::{EvaluatedTx, Tx};
-pub use view::View;
+pub use view::{View, WrittenPage, WrittenSince};

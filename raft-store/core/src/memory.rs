@@ -13,9 +13,10 @@ use crate::backfill;
 use crate::changed_keys::ChangedKeys;
 use crate::descriptor::TableDescriptor;
 use crate::ids::{AttemptId, ClusterLevel, Revision, TableId, Timestamp};
-use crate::kv::{Batch, Keyspace, Kv, KvError, KvPair, ReadKv, WriteOp};
+use crate::kv::{Batch, Keyspace, Kv, KvError, KvPair, ReadKv, RevisionIndex, WriteOp};
 use crate::outcomes::Outcomes;
 use crate::read::AbortError;
+use crate::recent_writes::RecentWrites;
 use crate::seal::{SealError, SealedValue, Sealer};
 use crate::store::{Backend, BoxFuture, Freshness, StoreError, StoreRequest, StoreResponse, TxDecision, TxFn, ViewFn};
 use crate::table::Table as _;
@@ -37,23 +38,28 @@ pub struct MemoryKv {
     pending: Arc<Mutex<Arc<KvMap>>>,
     durable: Arc<Mutex<Arc<KvMap>>>,
     changed_keys: Arc<ChangedKeys>,
+    recent_writes: Arc<RecentWrites>,
 }
 
 /// A snapshot of a [`MemoryKv`].
 #[derive(Clone)]
-pub struct MemorySnapshot(Arc<KvMap>, Arc<ChangedKeys>);
+pub struct MemorySnapshot(Arc<KvMap>, Arc<ChangedKeys>, Arc<RecentWrites>);
 
 impl MemoryKv {
     /// Returns a snapshot of the current state.
     #[must_use]
     pub fn snapshot(&self) -> MemorySnapshot {
-        MemorySnapshot(Arc::clone(&self.pending.lock()), Arc::clone(&self.changed_keys))
+        MemorySnapshot(
+            Arc::clone(&self.pending.lock()),
+            Arc::clone(&self.changed_keys),
+            Arc::clone(&self.recent_writes),
+        )
     }
 
     /// Returns an independent copy.
     fn fork(&self) -> Self {
         let copy_map = |map: &Mutex<Arc<KvMap>>| Arc::new(Mutex::new(Arc::clone(&map.lock())));
-        Self { pending: copy_map(&self.pending), durable: copy_map(&self.durable), changed_keys: Arc::default() }
+        Self { pending: copy_map(&self.pending), durable: copy_map(&self.durable), ..Self::default() }
     }
 
     /// Returns the state that would survive a power failure.
@@ -61,7 +67,7 @@ impl MemoryKv {
     pub fn after_power_cut(&self) -> Self {
         let durable = Arc::clone(&self.durable.lock());
         let pending = Arc::new(Mutex::new(Arc::clone(&durable)));
-        Self { pending, durable: Arc::new(Mutex::new(durable)), changed_keys: Arc::default() }
+        Self { pending, durable: Arc::new(Mutex::new(durable)), ..Self::default() }
     }
 
     /// Returns every pair, for comparing replicas byte by byte.
@@ -81,6 +87,7 @@ impl Kv for MemoryKv {
 
     fn write(&self, batch: Batch) -> Result<(), KvError> {
         self.changed_keys.record_batch(&batch);
+        self.recent_writes.record_batch(&batch);
         let mut pending = self.pending.lock();
         let map = Arc::make_mut(&mut pending);
         for write in batch.writes {
@@ -124,6 +131,10 @@ impl ReadKv for MemorySnapshot {
     fn changed_keys(&self, table: TableId, since: Revision) -> Option<Vec<Box<[u8]>>> {
         let position = ApplyPosition::read(self).ok()?;
         self.1.between(table, since, position.applied)
+    }
+
+    fn revision_index(&self) -> Option<&dyn RevisionIndex> {
+        Some(&*self.2)
     }
 }
 
@@ -235,6 +246,12 @@ impl MemoryStore {
     #[must_use]
     pub fn read_counts(&self) -> ReadCounts {
         self.counters.reads()
+    }
+
+    /// Returns the number of point reads so far, plus the number of pairs that range reads have returned.
+    #[must_use]
+    pub fn pairs_read(&self) -> u64 {
+        self.counters.pairs()
     }
 
     /// Returns the size of the last applied transaction.

@@ -134,7 +134,16 @@ pub trait Read {
     ///
     /// # Errors
     /// When storage fails.
-    fn all<S: RecordSet>(&self, prefix: &S::Prefix) -> Result<Vec<StoredRecord<S::Table>>, AbortError>;
+    fn all<S: RecordSet>(&self, prefix: &S::Prefix) -> Result<Vec<StoredRecord<S::Table>>, AbortError> {
+        self.first::<S>(prefix, usize::MAX)
+    }
+
+    /// Returns the first `limit` records that [`all`](Self::all) would return, without reading the others. The whole
+    /// set is guarded.
+    ///
+    /// # Errors
+    /// When storage fails.
+    fn first<S: RecordSet>(&self, prefix: &S::Prefix, limit: usize) -> Result<Vec<StoredRecord<S::Table>>, AbortError>;
 
     /// Returns an upper bound on the number of records that [`all`](Self::all) would return, without reading them. It
     /// includes expired records that are not swept yet, and may include records that this transaction deleted.

@@ -148,6 +148,8 @@ pub trait IndexSet<T: Table> {
 pub trait SetList<T: Table> {
     /// The set IDs.
     const IDS: &'static [SetId];
+    /// For each of these sets, whether its prefix is [partitioned](Key::IS_PARTITIONED).
+    const ARE_PARTITIONED: &'static [bool];
     /// Appends the physical keys of the epochs that a write of this record touches at a cluster level.
     fn epochs(key: &T::Key, row: &T::Row, level: ClusterLevel, out: &mut Vec<Vec<u8>>);
 }
@@ -243,6 +245,7 @@ macro_rules! lists {
         #[allow(unused_variables, reason = "one macro for every arity")]
         impl<T: Table, $($part: RecordSet<Table = T>),*> SetList<T> for ($($part,)*) {
             const IDS: &'static [SetId] = &[$($part::ID),*];
+            const ARE_PARTITIONED: &'static [bool] = &[$(<$part::Prefix as Key>::IS_PARTITIONED),*];
             fn epochs(key: &T::Key, row: &T::Row, level: ClusterLevel, out: &mut Vec<Vec<u8>>) {
                 $(append_epoch_keys::<$part>(key, row, level, out);)*
             }
@@ -258,5 +261,7 @@ lists!(
     (A, B, C, D, E),
     (A, B, C, D, E, F),
     (A, B, C, D, E, F, G),
-    (A, B, C, D, E, F, G, H)
+    (A, B, C, D, E, F, G, H),
+    (A, B, C, D, E, F, G, H, I),
+    (A, B, C, D, E, F, G, H, I, J)
 );

@@ -78,6 +78,8 @@ fn validate_mutation(
                 && removal.last_number - removal.first_number < MAX_PRUNED
         }
         mutation::Kind::AuditErase(_) => true,
+        // The cluster's own chain is never removed.
+        mutation::Kind::AuditRemove(chain) => !chain.is_empty(),
     };
     if is_valid { Ok(()) } else { Err(MalformedEntryError::Mutation) }
 }

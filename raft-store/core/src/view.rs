@@ -1,5 +1,9 @@
 //! Consistent, unguarded reads of the state.
 
+mod written_since;
+
+pub use written_since::{WrittenPage, WrittenSince};
+
 use std::collections::BTreeSet;
 
 use zeroize::Zeroizing;
@@ -35,6 +39,11 @@ pub(crate) struct RawRecord {
 }
 
 impl RawRecord {
+    fn parse(value: &[u8]) -> Result<Self, AbortError> {
+        let parsed = RowValue::parse(value)?;
+        Ok(Self { revision: parsed.revision, expires_at: parsed.expires_at, fields: parsed.fields.to_vec() })
+    }
+
     pub(crate) fn is_live(&self, now: Timestamp) -> bool {
         self.expires_at.is_none_or(|expires_at| now < expires_at)
     }
@@ -62,13 +71,11 @@ impl<'a> View<'a> {
     }
 
     pub(crate) fn get_raw(&self, physical: &[u8]) -> Result<Option<RawRecord>, AbortError> {
-        let Some(value) = self.kv.get(Keyspace::State, physical)? else { return Ok(None) };
-        let parsed = RowValue::parse(&value)?;
-        Ok(Some(RawRecord { revision: parsed.revision, expires_at: parsed.expires_at, fields: parsed.fields.to_vec() }))
+        self.kv.get(Keyspace::State, physical)?.as_deref().map(RawRecord::parse).transpose()
     }
 
-    /// Returns the stored records or index entries of a set, in key order.
-    pub(crate) fn scan_set<S: RecordSet>(&self, set_prefix: &[u8]) -> Result<Vec<KvPair>, AbortError> {
+    /// Returns the first `limit` stored records or index entries of a set, in key order.
+    pub(crate) fn scan_set<S: RecordSet>(&self, set_prefix: &[u8], limit: usize) -> Result<Vec<KvPair>, AbortError> {
         // Every write of a member touches the set's epoch, so a set without an epoch is empty. Reading the epoch is
         // much cheaper than a prefix scan. However, a set that is newer than its table may hold records written before
         // it had an epoch.
@@ -80,16 +87,18 @@ impl<'a> View<'a> {
             SetAccessPath::Primary => layout::row_key(S::Table::ID, set_prefix),
             SetAccessPath::Index(index) => layout::index_key(index, set_prefix),
         };
-        Ok(self.kv.prefix(Keyspace::State, &prefix)?)
+        Ok(self.kv.range(Keyspace::State, &prefix, &prefix_end(&prefix), limit)?)
     }
 
-    /// Returns the typed keys of a set's records without duplicates, ordered by the table's key or by the set's index.
-    pub(crate) fn list_set_keys<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<Vec<Vec<u8>>, AbortError> {
-        let pairs = self.scan_set::<S>(&set_prefix.to_bytes())?.into_iter();
-        Ok(match S::ACCESS_PATH {
+    /// Returns the keys among a set's first `limit` stored pairs, ordered by the table's key or by the set's index.
+    fn list_set_keys<S: RecordSet>(&self, set_prefix: &S::Prefix, limit: usize) -> Result<SetKeys, AbortError> {
+        let pairs = self.scan_set::<S>(&set_prefix.to_bytes(), limit)?.into_iter();
+        let is_complete = pairs.len() < limit;
+        let keys = match S::ACCESS_PATH {
             SetAccessPath::Primary => pairs.map(|(key, _)| layout::typed_part(&key).to_vec()).collect(),
             SetAccessPath::Index(_) => deduplicate(pairs.map(|(_, value)| layout::parse_index_target(&value).to_vec())),
-        })
+        };
+        Ok(SetKeys { keys, is_complete })
     }
 
     /// Returns at most `limit` live records of `T` whose key starts with `prefix` and follows the key `after`.
@@ -118,12 +127,7 @@ impl<'a> View<'a> {
             let pairs = self.kv.range(Keyspace::State, &from, &end, batch_size)?;
             let is_last_batch = pairs.len() < batch_size;
             for (key, value) in pairs {
-                let parsed = RowValue::parse(&value)?;
-                let raw = RawRecord {
-                    revision: parsed.revision,
-                    expires_at: parsed.expires_at,
-                    fields: parsed.fields.to_vec(),
-                };
+                let raw = RawRecord::parse(&value)?;
                 if raw.is_live(self.now) && out.len() < limit {
                     out.push(raw.decode(T::Key::from_bytes(layout::typed_part(&key))?)?);
                 }
@@ -200,6 +204,23 @@ impl<'a> View<'a> {
         Ok(out)
     }
 
+    /// Returns the primary keys of at most `limit` entries under an index prefix, in index order, without reading the
+    /// records. Includes expired records that are not swept yet. Unguarded.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn list_index_keys<I: Index>(
+        &self,
+        prefix: &impl Key,
+        limit: usize,
+    ) -> Result<Vec<<I::Table as Table>::Key>, AbortError> {
+        const { assert!(is_index_declared::<I>(), "not an index of its table") }
+        backfill::ensure_index_readable::<I::Table>(self, I::ID, I::NAME)?;
+        let from = layout::index_key(I::ID, &prefix.to_bytes());
+        let entries = self.kv.range(Keyspace::State, &from, &prefix_end(&from), limit)?;
+        entries.iter().map(|(_, value)| Key::from_bytes(layout::parse_index_target(value))).collect()
+    }
+
     /// Counts the index entries under a prefix, up to `limit`. Includes expired records that are not swept yet.
     /// Unguarded.
     ///
@@ -231,27 +252,6 @@ impl<'a> View<'a> {
         let from = layout::marker_key(M::ID, &prefix.to_bytes());
         let pairs = self.kv.range(Keyspace::State, &from, &prefix_end(&from), limit)?;
         pairs.iter().map(|(key, _)| M::Key::from_bytes(layout::typed_part(key))).collect()
-    }
-
-    /// Returns at most `limit` markers, with their revisions, whose keys start with `prefix` and follow the bytes
-    /// `after`. Unguarded.
-    ///
-    /// # Errors
-    /// When storage fails.
-    pub fn list_markers_after<M: Marker>(
-        &self,
-        prefix: &impl Key,
-        after: Option<&[u8]>,
-        limit: usize,
-    ) -> Result<Vec<(M::Key, Revision)>, AbortError> {
-        let first = layout::marker_key(M::ID, &prefix.to_bytes());
-        let from = after.map(|key| [layout::marker_key(M::ID, key), vec![0]].concat()).filter(|from| *from > first);
-        let pairs = self.kv.range(Keyspace::State, from.as_ref().unwrap_or(&first), &prefix_end(&first), limit)?;
-        let parse_marker = |value: &[u8]| layout::parse_revision(value).ok_or_else(|| AbortError::corrupt("marker"));
-        pairs
-            .iter()
-            .map(|(key, value)| Ok((M::Key::from_bytes(layout::typed_part(key))?, parse_marker(value)?)))
-            .collect()
     }
 
     /// Counts the records of a table, including expired ones that are not swept yet. Scans the whole table.
@@ -295,6 +295,32 @@ impl<'a> View<'a> {
     }
 }
 
+/// The typed keys of a set's first records, without duplicates.
+pub(crate) struct SetKeys {
+    pub(crate) keys: Vec<Vec<u8>>,
+    /// Whether the set has no further records.
+    pub(crate) is_complete: bool,
+}
+
+/// Loads the first `limit` live records of a set. Some keys may belong to expired or deleted records, so more keys are
+/// listed until there are enough.
+pub(crate) fn load_first<R>(
+    limit: usize,
+    list_keys: impl Fn(usize) -> Result<SetKeys, AbortError>,
+    load: impl Fn(&[u8]) -> Result<Option<R>, AbortError>,
+) -> Result<Vec<R>, AbortError> {
+    let mut count = limit;
+    loop {
+        let SetKeys { keys, is_complete } = list_keys(count)?;
+        let live = keys.iter().filter_map(|key| load(key).transpose());
+        let records: Vec<R> = live.take(limit).collect::<Result<_, _>>()?;
+        if is_complete || records.len() == limit {
+            return Ok(records);
+        }
+        count = count.saturating_mul(4);
+    }
+}
+
 /// Removes duplicates, keeping the first occurrence. A record can have several keys in an index.
 pub(crate) fn deduplicate(keys: impl Iterator<Item = Vec<u8>>) -> Vec<Vec<u8>> {
     let mut seen_keys = BTreeSet::new();
@@ -320,20 +346,24 @@ impl Read for View<'_> {
         self.get::<U::Table>(&record_key)
     }
 
-    fn all<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<Vec<StoredRecord<S::Table>>, AbortError> {
+    fn first<S: RecordSet>(
+        &self,
+        set_prefix: &S::Prefix,
+        limit: usize,
+    ) -> Result<Vec<StoredRecord<S::Table>>, AbortError> {
         const { assert!(is_set_declared::<S>(), "not a set of its table") }
         backfill::ensure_set_readable::<S>(self)?;
-        let mut out = Vec::new();
-        for key in self.list_set_keys::<S>(set_prefix)? {
-            out.extend(self.get::<S::Table>(&<S::Table as Table>::Key::from_bytes(&key)?)?);
-        }
-        Ok(out)
+        load_first(
+            limit,
+            |count| self.list_set_keys::<S>(set_prefix, count),
+            |key| self.get::<S::Table>(&<S::Table as Table>::Key::from_bytes(key)?),
+        )
     }
 
     fn count_bound<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<usize, AbortError> {
         const { assert!(is_set_declared::<S>(), "not a set of its table") }
         backfill::ensure_set_readable::<S>(self)?;
-        Ok(self.list_set_keys::<S>(set_prefix)?.len())
+        Ok(self.list_set_keys::<S>(set_prefix, usize::MAX)?.keys.len())
     }
 
     fn epoch<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<Option<Revision>, AbortError> {

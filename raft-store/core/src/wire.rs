@@ -76,7 +76,7 @@ pub struct KeyRevision {
 #[derive(Clone, PartialEq, Message)]
 pub struct Mutation {
     /// The change. Unset if a newer version wrote it, which stops the node.
-    #[prost(oneof = "mutation::Kind", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10")]
+    #[prost(oneof = "mutation::Kind", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11")]
     pub kind: Option<mutation::Kind>,
 }
 
@@ -117,6 +117,10 @@ pub mod mutation {
         /// Removes an epoch or a marker. Written from level [`RELEASE_0_3`](crate::ClusterLevel::RELEASE_0_3) on.
         #[prost(bytes = "vec", tag = "10")]
         Forget(Vec<u8>),
+        /// Removes the head and base of the audit chain with this name, unless it has events. Written from level
+        /// [`RELEASE_0_4`](crate::ClusterLevel::RELEASE_0_4) on.
+        #[prost(string, tag = "11")]
+        AuditRemove(String),
     }
 }
 
@@ -213,7 +217,7 @@ pub struct OutcomeRecord {
     /// The encoded [`crate::apply::ApplyVerdict`].
     #[prost(uint32, tag = "3")]
     pub verdict: u32,
-    /// The key of the guard that failed.
+    /// The key of the guard that failed. From cluster level 4, only its kind and ID.
     #[prost(bytes = "vec", tag = "4")]
     pub conflict_key: Vec<u8>,
 }

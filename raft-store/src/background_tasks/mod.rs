@@ -92,6 +92,8 @@ impl BackgroundTasks {
         let watcher = Arc::clone(&this);
         tokio::spawn(async move { watcher.stop_on_fatal_error().await });
         duty!(TRUST_SYNC_INTERVAL, sync_trust);
+        let cluster = Arc::clone(&this.cluster);
+        tokio::spawn(async move { cluster.tasks.run(cluster.run_compactions()).await });
         tokio::spawn(async move { this.compact(new_ticker(COMPACTION_INTERVAL)).await });
     }
 

@@ -6,6 +6,7 @@ mod log_retention;
 mod state;
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use raft_store_core::{Freshness, StoreError, StoreRequest, View};
 use zeroize::Zeroizing;
@@ -114,8 +115,9 @@ impl BackupSource {
 
     /// Keeps log entries above `after` from being purged, as long as they take no more than the given number of bytes.
     /// `None` means that backups need no entries. The setting is lost at a restart, after which no entry is purged for
-    /// a few minutes.
+    /// a few minutes, and a manual compaction waits until this is called.
     pub fn set_log_retention(&self, retention: Option<BackupLogRetention>) {
         *self.cluster.backup_retention.lock() = retention;
+        self.cluster.is_backup_retention_known.store(true, Ordering::SeqCst);
     }
 }

@@ -9,8 +9,8 @@ use std::time::Duration;
 use openraft::ServerState;
 use raft_store_core::agreement::AgreementStatus;
 use raft_store_core::cluster::{
-    ClusterControl, ClusterError, ClusterStatus, IssuedJoinToken, JoinOptions, MemberData, MemberStatus, QueryHandler,
-    RejectedPeer, TrustStatus, UpgradePlan,
+    ClusterControl, ClusterError, ClusterStatus, CompactionStatus, IssuedJoinToken, JoinOptions, MemberData,
+    MemberStatus, QueryHandler, RejectedPeer, TrustStatus, UpgradePlan,
 };
 use raft_store_core::store::BoxFuture;
 use raft_store_core::{ClusterLevel, NodeId, Read as _, Revision, StoreError, StoreRequest, TxDecision, View};
@@ -260,6 +260,14 @@ impl ClusterControl for Cluster {
 
     fn verify<'a>(&'a self, cx: &'a StoreRequest) -> BoxFuture<'a, Result<Revision, ClusterError>> {
         Box::pin(crate::agreement::request_round(self, &self.internal_store, cx, "asked for", None))
+    }
+
+    fn prepare_compaction<'a>(&'a self, cx: &'a StoreRequest) -> BoxFuture<'a, Result<Revision, ClusterError>> {
+        Box::pin(async move { self.commit_empty_entry(cx).await.map_err(ClusterError::Store) })
+    }
+
+    fn compact_member(&self, node: NodeId, index: Revision) -> BoxFuture<'_, Result<CompactionStatus, ClusterError>> {
+        Box::pin(self.request_compaction(node, index))
     }
 
     fn set_query_handler(&self, handler: Arc<QueryHandler>) {

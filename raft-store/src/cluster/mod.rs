@@ -48,6 +48,7 @@ use crate::certificate_renewal::PeerCredentials;
 use crate::disk::{DiskMonitor, LogStore, SyncThread};
 use crate::env::SharedEnv;
 use crate::machine::{Raft, SharedState, StateObserver};
+use crate::manual_compaction::CompactionTracker;
 use crate::net::{ChannelPurpose, PeerChannels, PeerGate, RejectedPeerCounter};
 use crate::origin::{ClockOffsets, FreshnessTracker, LeaderReads, Proposer};
 use crate::proto;
@@ -100,6 +101,10 @@ pub(crate) struct Cluster {
     pub(crate) postponed_promotions: parking_lot::Mutex<BTreeMap<u64, std::time::Duration>>,
     /// The part of the log that is retained for backups.
     pub(crate) backup_retention: parking_lot::Mutex<Option<crate::backup::BackupLogRetention>>,
+    /// Whether `backup_retention` has been set since this node started. Until then, backups may need any entry.
+    pub(crate) is_backup_retention_known: std::sync::atomic::AtomicBool,
+    /// The latest compaction that an operator has requested.
+    pub(crate) manual_compaction: CompactionTracker,
     /// The cluster key that this node last generated for a rotation, and when.
     pub(crate) new_key: parking_lot::Mutex<Option<(ClusterKeyId, tokio::time::Instant)>>,
     /// Serialises membership and leadership changes.

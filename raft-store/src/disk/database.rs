@@ -6,9 +6,9 @@ use std::sync::Arc;
 use std::{fs, io};
 
 use arc_swap::{ArcSwap, ArcSwapOption};
-use raft_store_core::changed_keys::ChangedKeys;
 
 use super::engine::{Engine, EngineBatch, FamilySlot, SharedVolume};
+use super::kv::WriteTrackers;
 use super::local_volume::LocalVolume;
 use super::record_cache::{RECORD_CACHE_BYTES, RecordCache, RecordCacheStats};
 use super::rocks::RocksEngine;
@@ -22,7 +22,7 @@ pub(crate) const LOG_FAMILY: &str = "log";
 /// The column families that log writes go to: the log is [`FamilySlot::First`], meta is [`FamilySlot::Second`].
 pub(crate) const LOG_AND_META: [&str; 2] = [LOG_FAMILY, META_FAMILY];
 /// RocksDB's subdirectory of the data directory.
-pub(super) const DATABASE_DIR: &str = "db";
+pub(crate) const DATABASE_DIR: &str = "db";
 /// The column families of a new database.
 const INITIAL_FAMILIES: [&str; 4] = [META_FAMILY, LOG_FAMILY, "data.1", "outcomes.1"];
 /// The data directory formats that this version can read.
@@ -72,7 +72,7 @@ pub(crate) struct Generation {
     /// The cache of recently read values.
     pub cache: Arc<RecordCache>,
     /// The keys of recently written records.
-    pub changed_keys: Arc<ChangedKeys>,
+    pub write_trackers: Arc<WriteTrackers>,
     /// The apply position as last read.
     pub position: ArcSwapOption<CachedPosition>,
     families: [String; 2],
@@ -90,7 +90,7 @@ impl Generation {
     pub(crate) fn with_cache_size(number: u64, bytes: u64) -> Self {
         let families = [format!("data.{number}"), format!("outcomes.{number}")];
         let cache = Arc::new(RecordCache::new(bytes));
-        Self { number, cache, changed_keys: Arc::default(), position: ArcSwapOption::empty(), families }
+        Self { number, cache, write_trackers: Arc::default(), position: ArcSwapOption::empty(), families }
     }
 
     /// Returns the next generation.

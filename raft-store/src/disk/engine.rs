@@ -108,6 +108,10 @@ pub(crate) trait Engine: EngineReader {
     fn checkpoint(&self, path: &Path) -> io::Result<()>;
     /// Reclaims the space of deleted keys below `to`. This is irreversible, so their deletion must already be durable.
     fn reclaim(&self, family: &str, to: &[u8]) -> io::Result<()>;
+    /// Rewrites the database, and returns once no file holds data that was deleted or overwritten before this call.
+    /// Existing checkpoints keep their data. This can take minutes, while reads and writes continue. It fails early if
+    /// `is_cancelled` returns true.
+    fn remove_deleted_data(&self, is_cancelled: &dyn Fn() -> bool) -> io::Result<()>;
     /// Returns a RocksDB integer property of a column family, if the engine has it.
     fn property(&self, family: &str, name: &str) -> Option<u64>;
     /// Stops background work. There must be no further reads or writes.

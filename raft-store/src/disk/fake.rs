@@ -313,6 +313,10 @@ impl Engine for FakeEngine {
         })
     }
 
+    fn remove_deleted_data(&self, _: &dyn Fn() -> bool) -> io::Result<()> {
+        self.sync()
+    }
+
     fn property(&self, _: &str, _: &str) -> Option<u64> {
         None
     }

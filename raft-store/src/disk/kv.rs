@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use raft_store_core::apply::{ApplyPosition, POSITION_KEY};
 use raft_store_core::changed_keys::ChangedKeys;
-use raft_store_core::kv::{Batch, Kv, KvPair, WriteOp};
+use raft_store_core::kv::{Batch, Kv, KvPair, RevisionIndex, WriteOp};
+use raft_store_core::recent_writes::RecentWrites;
 use raft_store_core::{Keyspace, KvError, ReadKv, Revision, TableId};
 
 use super::database::{CachedPosition, Database, Generation};
@@ -22,10 +23,17 @@ pub(crate) struct StateView<'a> {
     cache: Option<SnapshotCache<'a>>,
 }
 
+/// The in-memory records of which keys of a generation were written.
+#[derive(Debug, Default)]
+pub(crate) struct WriteTrackers {
+    changed_keys: ChangedKeys,
+    recent_writes: RecentWrites,
+}
+
 /// Cached values of a snapshot, which avoid database reads.
 struct SnapshotCache<'a> {
     values: Arc<RecordCache>,
-    changed_keys: Arc<ChangedKeys>,
+    write_trackers: Arc<WriteTrackers>,
     stats: &'a RecordCacheStats,
     /// The encoded apply position, which every view reads first.
     position: Vec<u8>,
@@ -64,8 +72,8 @@ impl<'a> SnapshotCache<'a> {
         Ok(position.and_then(|position| {
             let revision = ApplyPosition::parse_applied_index(&position)?.0;
             let values = Arc::clone(&generation.cache);
-            let changed_keys = Arc::clone(&generation.changed_keys);
-            Some(Self { values, changed_keys, stats: &database.cache_stats, position, revision })
+            let write_trackers = Arc::clone(&generation.write_trackers);
+            Some(Self { values, write_trackers, stats: &database.cache_stats, position, revision })
         }))
     }
 }
@@ -156,7 +164,11 @@ impl ReadKv for StateView<'_> {
 
     fn changed_keys(&self, table: TableId, since: Revision) -> Option<Vec<Box<[u8]>>> {
         let cached = self.cache.as_ref()?;
-        cached.changed_keys.between(table, since, Revision(cached.revision))
+        cached.write_trackers.changed_keys.between(table, since, Revision(cached.revision))
+    }
+
+    fn revision_index(&self) -> Option<&dyn RevisionIndex> {
+        Some(&self.cache.as_ref()?.write_trackers.recent_writes)
     }
 }
 
@@ -186,7 +198,8 @@ impl Kv for Database {
     fn write(&self, batch: Batch) -> Result<(), KvError> {
         let generation = self.generation.load();
         invalidate_cache(&generation.cache, &batch);
-        generation.changed_keys.record_batch(&batch);
+        generation.write_trackers.changed_keys.record_batch(&batch);
+        generation.write_trackers.recent_writes.record_batch(&batch);
         let mut out = self.engine.batch(generation.families()).map_err(to_kv_error)?;
         for write in batch.writes {
             match write {

@@ -18,6 +18,7 @@ mod monitor;
 mod new_log;
 mod open_failure;
 mod record_cache;
+mod rewrite;
 mod rocks;
 mod sentinel;
 mod sorted_run;
@@ -30,7 +31,7 @@ mod wal;
 
 #[cfg(test)]
 pub(crate) use database::Generation;
-pub(crate) use database::{Database, LOG_FAMILY, OpenError};
+pub(crate) use database::{DATABASE_DIR, Database, LOG_FAMILY, OpenError};
 pub(crate) use engine::{EngineReader, FamilySlot, SharedVolume, SortedRunWriter};
 #[cfg(any(test, feature = "simulation"))]
 pub use fake::FakeDisk;

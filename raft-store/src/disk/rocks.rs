@@ -8,11 +8,12 @@ use raft_store_core::Mutant;
 use rocksdb::checkpoint::Checkpoint;
 use rocksdb::{
     BlockBasedIndexType, BlockBasedOptions, BoundColumnFamily, Cache, ColumnFamilyDescriptor, DBCompressionType,
-    DBRecoveryMode, DBWithThreadMode, Direction, IngestExternalFileOptions, IteratorMode, LruCacheOptions,
+    DBRecoveryMode, DBWithThreadMode, Direction, IngestExternalFileOptions, IteratorMode, LogLevel, LruCacheOptions,
     MultiThreaded, Options, ReadOptions, SnapshotWithThreadMode, WriteBatch, WriteOptions,
 };
 
 use super::engine::{Durability, Engine, EngineBatch, EngineReader, EngineSnapshot, FamilySlot, PairIter, RawPair};
+use super::rewrite::{MANIFEST_BYTES, Rewrite};
 use super::wal::WalTail;
 use super::{io_error, sorted_run};
 
@@ -49,6 +50,9 @@ pub(super) fn db_options(wal_tail: WalTail) -> Options {
     options.set_max_background_jobs(2);
     options.set_bytes_per_sync(1024 * 1024);
     options.set_keep_log_file_num(4);
+    // At the default level, a manual compaction logs the keys at which it splits its work, which may be deleted ones.
+    options.set_log_level(LogLevel::Warn);
+    options.set_max_manifest_file_size(MANIFEST_BYTES);
     options.set_max_open_files(512);
     options.set_stats_dump_period_sec(0);
     configure_family(&mut options, None, FamilyKind::Other);
@@ -263,7 +267,9 @@ impl EngineReader for RocksEngine {
 
 impl Engine for RocksEngine {
     fn families(&self) -> io::Result<Vec<String>> {
-        Db::list_cf(&self.state_options, &self.path).map_err(io_error)
+        // This reads the manifest, which RocksDB may replace at the same time.
+        let list = || Db::list_cf(&self.state_options, &self.path);
+        list().or_else(|_| list()).map_err(io_error)
     }
 
     fn scan<'a>(&'a self, family: &str, from: &[u8], to: Option<&[u8]>) -> io::Result<PairIter<'a>> {
@@ -319,6 +325,10 @@ impl Engine for RocksEngine {
 
     fn reclaim(&self, family: &str, to: &[u8]) -> io::Result<()> {
         self.db.delete_file_in_range_cf(&family_handle(&self.db, family)?, &[][..], to).map_err(io_error)
+    }
+
+    fn remove_deleted_data(&self, is_cancelled: &dyn Fn() -> bool) -> io::Result<()> {
+        Rewrite { db: &self.db, path: &self.path, is_cancelled }.run(&self.families()?)
     }
 
     fn property(&self, family: &str, name: &str) -> Option<u64> {

@@ -27,7 +27,7 @@ pub(crate) use apply::{apply_entry, write_position};
 pub(crate) use digest::{compute_digest, digest, scrub_log};
 pub(crate) use snapshot::SnapshotCatalog;
 pub(crate) use snapshot::SnapshotSource;
-pub(crate) use snapshot::{build as build_snapshot, read_position};
+pub(crate) use snapshot::{SNAPSHOTS_DIR, STAGED_DIR, build as build_snapshot, read_position};
 pub(crate) use snapshot_stream::{
     ChunkReader, MAX_CHUNK_BYTES, STATE_FAMILY, SnapshotReceiver, StreamHeader, parse_header, run_checksum,
 };

@@ -15,6 +15,11 @@ use super::{SharedState, load_progress};
 use crate::disk::{EngineReader, SharedVolume, StateView};
 use crate::types::SnapshotMeta;
 
+/// The subdirectory of the data directory that holds this node's snapshots.
+pub(crate) const SNAPSHOTS_DIR: &str = "snapshots";
+/// The subdirectory of the data directory that holds snapshots while they are received.
+pub(crate) const STAGED_DIR: &str = "staged";
+
 /// The location of a snapshot's data.
 #[derive(Clone, Debug)]
 pub(crate) enum SnapshotSource {
@@ -73,9 +78,9 @@ pub(crate) struct SnapshotCatalog {
 impl SnapshotCatalog {
     /// Finds the newest finished snapshot and removes unfinished ones.
     pub(crate) fn open(volume: &SharedVolume, data_dir: &Path) -> io::Result<Self> {
-        let dir = data_dir.join("snapshots");
+        let dir = data_dir.join(SNAPSHOTS_DIR);
         volume.create_dir(&dir)?;
-        drop(volume.remove_dir(&data_dir.join("staged")));
+        drop(volume.remove_dir(&data_dir.join(STAGED_DIR)));
         let mut checkpoints: Vec<(u64, PathBuf)> = Vec::new();
         for path in volume.list_dir(&dir)? {
             let name = path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
@@ -105,6 +110,13 @@ impl SnapshotCatalog {
         let current = self.current.lock();
         let name = current.as_ref().and_then(|dir| dir.path.file_name()).unwrap_or_default().to_string_lossy();
         name.split('-').next().and_then(|index| index.parse().ok()).unwrap_or_default()
+    }
+
+    /// Returns whether the current snapshot is the only one on disk: no other is being built, read or received.
+    pub(crate) fn has_only_current(&self) -> io::Result<bool> {
+        let staged = self.dir.with_file_name(STAGED_DIR);
+        let is_receiving = self.volume.exists(&staged) && !self.volume.list_dir(&staged)?.is_empty();
+        Ok(!is_receiving && self.volume.list_dir(&self.dir)?.len() <= 1)
     }
 
     pub(crate) fn current(&self) -> Option<Snapshot> {

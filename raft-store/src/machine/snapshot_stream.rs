@@ -181,7 +181,7 @@ impl SnapshotReceiver {
     pub(crate) fn start(volume: &SharedVolume, data_dir: &Path, meta: &SnapshotMeta) -> io::Result<Self> {
         // A failed transfer may still be cleaning up when the next one starts, so each has its own directory.
         static STREAMS: AtomicU64 = AtomicU64::new(0);
-        let path = data_dir.join("staged").join(STREAMS.fetch_add(1, Ordering::Relaxed).to_string());
+        let path = data_dir.join(super::STAGED_DIR).join(STREAMS.fetch_add(1, Ordering::Relaxed).to_string());
         drop(volume.remove_dir(&path));
         volume.create_dir(&path)?;
         let mut expected_pairs = Vec::new();

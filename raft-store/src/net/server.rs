@@ -8,7 +8,7 @@ use futures::future::ready;
 use futures::stream::{Stream, StreamExt};
 use openraft::raft::{AppendEntriesRequest, AppendError, TransferLeaderError, TransferLeaderRequest, VoteRequest};
 use prost::Message;
-use raft_store_core::wire;
+use raft_store_core::{Revision, wire};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
@@ -22,6 +22,7 @@ use super::{RejectedPeerCounter, heartbeat, keep_alive, snapshots};
 use crate::cluster::Cluster;
 use crate::convert::{entry_from_proto, log_id_to_proto, optional_log_id_from_proto, vote_from_proto, vote_to_proto};
 use crate::machine::{Raft, Snapshot};
+use crate::manual_compaction::status_to_proto;
 use crate::origin::{IncomingProposal, ProposalRejection, Proposer};
 use crate::proto::{self, append_response, transfer_response};
 use crate::types::{ElectionPhase, TypeConfig, Vote};
@@ -373,6 +374,15 @@ impl proto::peer_server::Peer for PeerService {
         self.authenticate_member(&request)?;
         let response = self.run_tracked(async { Ok(self.cluster.handle_query(&request.get_ref().query)) }).await?;
         Ok(Response::new(proto::QueryResponse { response: response.unwrap_or_default() }))
+    }
+
+    async fn compact(
+        &self,
+        request: Request<proto::CompactRequest>,
+    ) -> Result<Response<proto::CompactResponse>, Status> {
+        self.authenticate_member(&request)?;
+        let status = self.cluster.manual_compaction.request(Revision(request.get_ref().index));
+        Ok(Response::new(status_to_proto(status)))
     }
 
     async fn moved(&self, request: Request<proto::AddressChangeRequest>) -> Result<Response<proto::Blank>, Status> {

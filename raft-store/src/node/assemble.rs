@@ -26,6 +26,7 @@ use crate::env::SharedEnv;
 use crate::fatal_error::FatalError;
 use crate::machine::Raft;
 use crate::machine::{StateMachine, StateObserver};
+use crate::manual_compaction::CompactionTracker;
 use crate::metrics::{PeerFailureCounter, StoreMetrics};
 use crate::net::{
     HeartbeatAcks, NetworkFactory, PeerChannels, PeerGate, PeerLimiters, PeerService, ReplicationTracker, TlsDialer,
@@ -338,6 +339,8 @@ impl NodeBuilder {
             postponed_promotions: parking_lot::Mutex::default(),
             logged_messages: parking_lot::Mutex::default(),
             backup_retention: parking_lot::Mutex::default(),
+            is_backup_retention_known: AtomicBool::new(false),
+            manual_compaction: CompactionTracker::default(),
             new_key: parking_lot::Mutex::default(),
             change_lock: tokio::sync::Mutex::new(()),
             tasks: TrackedTasks::new(stop.clone()),

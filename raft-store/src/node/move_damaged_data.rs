@@ -12,7 +12,7 @@ const KEPT_FILES: [&str; 3] = ["woad.lock", "woad.sock", "lost+found"];
 /// The disk reserve. It holds no data and is deleted.
 const BALLAST_FILE: &str = "ballast";
 /// Prefix of the subdirectories that hold damaged data moved by earlier calls.
-const DAMAGED_PREFIX: &str = "damaged-";
+pub(crate) const DAMAGED_PREFIX: &str = "damaged-";
 /// Prefix of the subdirectories that hold data replaced by a restore.
 pub(crate) const REPLACED_PREFIX: &str = "replaced-";
 

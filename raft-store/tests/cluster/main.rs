@@ -14,6 +14,7 @@ mod address_change;
 mod agreement;
 mod backup;
 mod certificates;
+mod compaction;
 mod fixture;
 mod mass_expiry;
 mod members;

@@ -15,6 +15,8 @@ const EXEMPT_EVENTS: &[(&[&str], &str)] = &[
             "cluster.restore",
             "cluster.scrub",
             "message.test",
+            "realm.purge",
+            "realm.purged",
             "restore.acknowledge",
             "settings.note_mark",
             "settings.roll_back",

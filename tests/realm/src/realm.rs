@@ -15,6 +15,7 @@ use woad_identity::authentication::trusted_device::{TrustedDevice, TrustedDevice
 use woad_identity::clients::client::registration::{ClientRegistration, Registrations};
 use woad_identity::clients::client::{self, Client, ClientPatch, Clients, NewClient};
 use woad_identity::ids::VoName;
+use woad_identity::listing::{ListCache, RealmLists};
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::protocols::voms::{SignerSlot, Vo, VoSigner, VoSigners, Vos};
 use woad_identity::realms::realm;
@@ -70,6 +71,13 @@ impl TestRealm {
         self.memory_store
             .with_view(|view| f(access::authorize_read(view, &vo(), &Caller::system(), Permission::ReadRealm)?))
             .unwrap()
+    }
+
+    /// Builds the in-memory lists of `vo` from the current state.
+    pub fn lists(&self) -> RealmLists {
+        let mut cache = ListCache::default();
+        while !self.memory_store.with_view(|view| cache.sync(view, 1000)).unwrap() {}
+        self.read_as_system(|reader| Ok(cache.for_realm(reader)))
     }
 
     /// Returns the revision of the last transaction that wrote something.

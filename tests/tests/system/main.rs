@@ -10,6 +10,8 @@ mod key_rotation;
 mod log_level;
 mod monitoring;
 mod prometheus;
+mod realm_deletion;
+mod realm_issuer;
 mod scraped_metrics;
 mod secrets_at_rest;
 mod settings;

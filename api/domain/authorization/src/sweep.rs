@@ -3,15 +3,19 @@
 //!
 //! There can be 10⁵ of them, too many for the transaction that makes them obsolete.
 
-use raft_store_core::{
-    AbortError, ClusterLevel, EvaluatedTx, Key as _, Read as _, StoredRecord, Table, Tx, TxDecision,
-};
+use std::fmt::Debug;
+
+use raft_store_core::limits::MAX_MUTATIONS;
+use raft_store_core::{AbortError, ClusterLevel, Key, Read, StoredRecord, Table, Tx, TxDecision};
 use woad_identity::RealmId;
 use woad_identity::clients::cedar_policies::{KEPT_VERSIONS, PolicyFiles, PolicySets, PolicyVersions};
-use woad_identity::events::subscription::{ProvisionedGroups, ProvisionedUsers, SubscriptionsOfRealm};
+use woad_identity::events::subscription::{
+    ProvisionedGroups, ProvisionedUsers, SubscriptionsOfRealm, provisioning_key,
+};
 use woad_identity::users::app_role::{CatalogueCache, RoleAssignments};
 
-use woad_identity::events::subscription::provisioning_key;
+/// A step removes no further record once its transaction has this many mutations.
+const MUTATIONS_PER_STEP: usize = MAX_MUTATIONS / 2;
 
 /// The position of a sweep through a realm's records.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -20,31 +24,37 @@ pub struct SweepCursor {
     after: Option<Vec<u8>>,
 }
 
-/// Examines the next `limit` records and removes the obsolete ones. Returns the last key, unless the table is finished.
-fn sweep_page<T: Table>(
-    tx: &mut Tx<'_>,
-    realm: &RealmId,
-    after: Option<&[u8]>,
-    limit: usize,
-    is_live: impl Fn(&Tx<'_>, &StoredRecord<T>) -> Result<bool, AbortError>,
-) -> Result<Option<Vec<u8>>, AbortError> {
-    let after = after.map(T::Key::from_bytes).transpose()?;
-    let records = EvaluatedTx::new(tx).before().scan::<T>(realm, after.as_ref(), limit)?;
-    for record in &records {
-        if !is_live(tx, record)? {
-            tx.delete::<T>(&record.key)?;
-        }
+/// Deletes the record with an encoded key from one table.
+type DeleteFn = fn(&mut Tx<'_>, &[u8]) -> Result<(), AbortError>;
+
+/// The result of examining one page of records.
+#[derive(Debug, Default)]
+pub struct SweepPage {
+    /// The encoded keys of the obsolete records.
+    obsolete: Vec<(DeleteFn, Vec<u8>)>,
+    /// The position after this page; `None` when the sweep is finished.
+    pub next: Option<SweepCursor>,
+}
+
+impl SweepPage {
+    /// Returns whether [`SweepCursor::step`] has records to remove from this page.
+    #[must_use]
+    pub fn has_obsolete_records(&self) -> bool {
+        !self.obsolete.is_empty()
     }
-    Ok(records.last().filter(|_| records.len() == limit).map(|last| last.key.to_bytes()))
+}
+
+fn delete_record<T: Table>(tx: &mut Tx<'_>, key: &[u8]) -> Result<(), AbortError> {
+    tx.delete::<T>(&T::Key::from_bytes(key)?).map(drop)
 }
 
 fn is_referenced(
-    tx: &Tx<'_>,
+    read: &impl Read,
     StoredRecord { key: (realm, client, name, written), .. }: &StoredRecord<PolicyFiles>,
 ) -> Result<bool, AbortError> {
-    let Some(set) = tx.get::<PolicySets>(&(realm.clone(), client.clone()))? else { return Ok(false) };
+    let Some(set) = read.get::<PolicySets>(&(realm.clone(), client.clone()))? else { return Ok(false) };
     for version in (1..=set.row.version).rev().take_while(|version| version + KEPT_VERSIONS > set.row.version) {
-        let stored_version = tx.get::<PolicyVersions>(&(realm.clone(), client.clone(), version))?;
+        let stored_version = read.get::<PolicyVersions>(&(realm.clone(), client.clone(), version))?;
         if stored_version.is_some_and(|stored_version| stored_version.row.files.get(name) == Some(written)) {
             return Ok(true);
         }
@@ -53,30 +63,109 @@ fn is_referenced(
 }
 
 impl SweepCursor {
-    /// Runs the next step. Returns `None` when the sweep is finished.
+    /// Examines the next page without changing anything.
+    pub fn examine(&self, read: &impl Read, realm: &RealmId) -> Result<SweepPage, AbortError> {
+        match self.table {
+            _ if read.level() < ClusterLevel::RELEASE_0_3 => Ok(SweepPage::default()),
+            0 => {
+                let mut catalogues = CatalogueCache::new(read, realm);
+                self.examine_table::<RoleAssignments>(read, realm, 100, |assignment| {
+                    Ok(catalogues.find_live_role(&assignment.key.2, assignment.row.created_revision)?.is_some())
+                })
+            }
+            1 => self.examine_table::<PolicyFiles>(read, realm, 10, |file| is_referenced(read, file)),
+            2 => self.examine_ledgers::<ProvisionedUsers, _>(read, realm),
+            3 if read.level() >= ProvisionedGroups::SINCE => self.examine_ledgers::<ProvisionedGroups, _>(read, realm),
+            _ => Ok(SweepPage::default()),
+        }
+    }
+
+    /// Removes the obsolete records of the next page. Returns `None` when the sweep is finished.
     pub fn step(&self, tx: &mut Tx<'_>, realm: &RealmId) -> Result<TxDecision<Option<Self>>, AbortError> {
-        let after = self.after.as_deref();
-        let last = match self.table {
-            _ if tx.level() < ClusterLevel::RELEASE_0_3 => return Ok(TxDecision::NoWrite(None)),
-            0 => sweep_page::<RoleAssignments>(tx, realm, after, 100, |tx, assignment| {
-                Ok(CatalogueCache::new(tx, realm)
-                    .find_live_role(&assignment.key.2, assignment.row.created_revision)?
-                    .is_some())
-            })?,
-            1 => sweep_page::<PolicyFiles>(tx, realm, after, 10, is_referenced)?,
-            2 => {
-                let ledgers: Vec<String> =
-                    tx.all::<SubscriptionsOfRealm>(realm)?.iter().map(provisioning_key).collect();
-                sweep_page::<ProvisionedUsers>(tx, realm, after, 200, |_, sent| Ok(ledgers.contains(&sent.key.1)))?
+        let SweepPage { obsolete, next } = self.examine(tx, realm)?;
+        for (delete, key) in obsolete {
+            if tx.mutation_count() >= MUTATIONS_PER_STEP {
+                return Ok(TxDecision::Commit(Some(self.clone())));
             }
-            3 if tx.level() >= ProvisionedGroups::SINCE => {
-                let ledgers: Vec<String> =
-                    tx.all::<SubscriptionsOfRealm>(realm)?.iter().map(provisioning_key).collect();
-                sweep_page::<ProvisionedGroups>(tx, realm, after, 200, |_, sent| Ok(ledgers.contains(&sent.key.1)))?
-            }
-            _ => return Ok(TxDecision::NoWrite(None)),
-        };
-        let next = Some(Self { table: self.table + u8::from(last.is_none()), after: last });
+            delete(tx, &key)?;
+        }
         Ok(if tx.has_written() { TxDecision::Commit(next) } else { TxDecision::NoWrite(next) })
+    }
+
+    fn examine_table<T: Table>(
+        &self,
+        read: &impl Read,
+        realm: &RealmId,
+        limit: usize,
+        mut is_live: impl FnMut(&StoredRecord<T>) -> Result<bool, AbortError>,
+    ) -> Result<SweepPage, AbortError> {
+        let after = self.after.as_deref().map(T::Key::from_bytes).transpose()?;
+        let records = read.unguarded().scan::<T>(realm, after.as_ref(), limit)?;
+        let delete: DeleteFn = delete_record::<T>;
+        let mut obsolete = Vec::new();
+        for record in &records {
+            if !is_live(record)? {
+                obsolete.push((delete, record.key.to_bytes()));
+            }
+        }
+        let last = records.last().filter(|_| records.len() == limit).map(|last| last.key.to_bytes());
+        Ok(SweepPage { obsolete, next: Some(Self { table: self.table + u8::from(last.is_none()), after: last }) })
+    }
+
+    /// Examines provisioned users or groups. Those of an existing subscription are all live, so their rest is skipped.
+    fn examine_ledgers<T: Table<Key = (RealmId, String, Id)>, Id: Key + Debug>(
+        &self,
+        read: &impl Read,
+        realm: &RealmId,
+    ) -> Result<SweepPage, AbortError> {
+        let ledgers: Vec<String> = read.all::<SubscriptionsOfRealm>(realm)?.iter().map(provisioning_key).collect();
+        let mut page = self.examine_table::<T>(read, realm, 200, |sent| Ok(ledgers.contains(&sent.key.1)))?;
+        if let Some(Self { after: Some(last), .. }) = &mut page.next {
+            let (_, ledger, _) = <(RealmId, String, Id)>::from_bytes(last)?;
+            if ledgers.contains(&ledger) {
+                *last = (realm.clone(), ledger, [u8::MAX; 16]).to_bytes();
+            }
+        }
+        Ok(page)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use woad_identity::UserId;
+    use woad_identity::events::subscription::Subscriptions;
+
+    use super::*;
+    use crate::testing::{Fixture, vo};
+
+    #[test]
+    fn ledger_of_a_deleted_subscription_is_removed_and_that_of_an_existing_one_is_skipped() {
+        let measure = |live_count: u128| {
+            let fixture = Fixture::new();
+            let store = &fixture.memory_store;
+            let key = (vo(), "live".to_owned());
+            let row = <Subscriptions as Table>::Row::default();
+            store.run(|tx| tx.put::<Subscriptions>(key.clone(), row.clone()).map(TxDecision::Commit)).unwrap().unwrap();
+            let live = provisioning_key(&store.with_view(|view| view.get::<Subscriptions>(&key)).unwrap().unwrap());
+            for (ledger, count) in [(live, live_count), ("removed".to_owned(), 250)] {
+                for number in 0..count {
+                    let key = (vo(), ledger.clone(), UserId(number.to_be_bytes()));
+                    let put = store.run(|tx| {
+                        tx.put::<ProvisionedUsers>(key.clone(), <ProvisionedUsers as Table>::Row::default())
+                            .map(TxDecision::Commit)
+                    });
+                    put.unwrap().unwrap();
+                }
+            }
+            let before = store.pairs_read();
+            let mut next = Some(SweepCursor::default());
+            while let Some(cursor) = next {
+                next = store.run(|tx| cursor.step(tx, &vo())).unwrap();
+            }
+            let cost = store.pairs_read() - before;
+            assert_eq!(store.with_view(|view| view.count(ProvisionedUsers::ID)).unwrap() as u128, live_count);
+            cost
+        };
+        assert_eq!(measure(210), measure(630));
     }
 }

@@ -4,10 +4,8 @@ use std::ops::Deref;
 
 use raft_store_core::{Read as _, Revision, Tx, TxDecision, View};
 use serde_json::Value;
-use woad_identity::access::{Permission, authorize_read};
 use woad_identity::authentication::session;
 use woad_identity::clients::client::{ClientPatch, NewClient};
-use woad_identity::listing::{ListCache, RealmLists};
 use woad_identity::restore::{self, RestoreInfo, RestorePlan};
 use woad_identity::transaction_step::OperationError;
 use woad_identity::users::admin_role::{Role, RoleHolder};
@@ -240,18 +238,12 @@ impl Fixture {
         self.read(|view| report::start(view, &vo(), name, &parameters.iter().copied().collect(), caller))
     }
 
-    pub(crate) fn lists(&self) -> RealmLists {
-        let mut cache = ListCache::default();
-        while !self.memory_store.with_view(|view| cache.sync(view, 1000)).unwrap() {}
-        self.read(|view| Ok(cache.for_realm(authorize_read(view, &vo(), &root(), Permission::ReadRealm)?))).unwrap()
-    }
-
     /// Runs a whole report, and checks that the in-memory lists do not change its result.
     pub(crate) fn report(&self, name: &str, parameters: &[(&str, &str)]) -> ReportTable {
         let table = self.run_report(self.begin_report(name, parameters, &root()).unwrap(), usize::MAX);
-        if report::uses_lists(name) {
+        let parameters: report::ReportParameters = parameters.iter().copied().collect();
+        if report::uses_lists(name, &parameters) {
             let lists = self.lists();
-            let parameters = parameters.iter().copied().collect();
             let narrowed =
                 self.read(|view| report::start_with_lists(view, &vo(), name, &parameters, Some(&lists), &root()));
             assert_eq!(self.run_report(narrowed.unwrap(), usize::MAX), table);

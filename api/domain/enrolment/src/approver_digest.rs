@@ -1,6 +1,9 @@
 //! Notifies approvers of pending requests: immediately for the first request, then at most once an hour, however many
 //! arrive.
 
+mod cursor;
+
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -9,20 +12,21 @@ use serde_json::json;
 use woad_identity::access;
 use woad_identity::events::outbox::OutboxError;
 use woad_identity::lifecycle::email_cursor::EmailCursor;
-use woad_identity::lifecycle::registration::{self, RegistrationRequest, RequestStatus};
+use woad_identity::lifecycle::registration::{self, RequestStatus};
 use woad_identity::lifecycle::{email_cursor, group_request as requests};
 use woad_identity::realms::realm;
 use woad_identity::realms::realm::Realms;
 use woad_identity::restore::incarnation_of;
 use woad_identity::text::{fold, mailbox};
 use woad_identity::unchecked::user;
-use woad_identity::users::user::Users;
-use woad_identity::{RealmId, unchecked};
+use woad_identity::{GroupId, RealmId, unchecked};
 
 use crate::email::{EmailKind, EmailRecipient, EmailRequest, absolute_url, is_email_enabled, send};
-use crate::group_request::{display_name, list_approvers, list_responsible_users};
+use crate::group_request::{display_name, find_approving_group, list_responsible_users};
 use crate::list_offered_groups;
 use crate::recipients::{approver_recipients, list_administrators};
+
+pub use cursor::DigestCursor;
 
 /// The minimum interval between two digests to the same address.
 pub const MIN_INTERVAL: Duration = Duration::from_secs(3600);
@@ -37,7 +41,7 @@ pub struct ApproverDigest {
     recipient: EmailRecipient,
     registration_count: usize,
     group_request_count: usize,
-    /// For each pending request, the time since which it has been pending (cluster time in ms) and its requester.
+    /// For the newest requests, the time since which each has been pending (cluster time in ms) and its requester.
     pending_requests: Vec<(u64, String)>,
     /// The time of the newest pending request that was not in the backup from which the cluster was restored. A trial
     /// restore therefore notifies no one of the older requests.
@@ -48,61 +52,102 @@ fn cursor_name(address: &str) -> String {
     format!("requests/{}", fold::email(address))
 }
 
-/// The kinds of request that a digest counts separately.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum PendingRequestKind {
-    Registration,
-    Group,
+/// The kind of a request, with the group that determines its approvers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum RequestTarget {
+    /// A registration request, with the requested group if there is exactly one.
+    Registration(Option<GroupId>),
+    /// A group membership request, with the topmost group that the user would join.
+    Group(GroupId),
 }
 
-/// Returns the digests that are due now.
+/// A request that awaits a decision.
+struct PendingRequest {
+    /// The time since which it has been pending, in cluster time in ms.
+    since_ms: u64,
+    revision: Revision,
+    /// The line that describes it in an email.
+    label: String,
+}
+
+/// Lists a realm's pending requests by target, so that the approvers of each target are resolved only once.
+fn list_by_target(
+    view: &View<'_>,
+    realm: &StoredRecord<Realms>,
+) -> Result<BTreeMap<RequestTarget, Vec<PendingRequest>>, AbortError> {
+    let mut by_target: BTreeMap<RequestTarget, Vec<PendingRequest>> = BTreeMap::new();
+    for StoredRecord { row, revision, .. } in registration::list(view, &realm.key, RequestStatus::Confirmed)? {
+        let groups = row.groups()?;
+        let target = RequestTarget::Registration(groups.first().copied().filter(|_| groups.len() == 1));
+        let pending = PendingRequest { since_ms: row.changed_ms, revision, label: row.full_name() };
+        by_target.entry(target).or_default().push(pending);
+    }
+    // Realms from earlier releases have members who request groups, but may have no mail server. A realm that accepts
+    // registrations needs one anyway.
+    if !is_email_enabled(&realm.row) {
+        return Ok(by_target);
+    }
+    for StoredRecord { row, revision, .. } in requests::list_pending(view, &realm.key)? {
+        let user = user::get(view, &realm.key, row.user()?)?;
+        let group = unchecked::group::full_name(view, &realm.key, row.group()?)?;
+        let topmost = find_approving_group(view, &realm.key, &row)?;
+        let (Some(user), Some(group), Some(topmost)) = (user, group, topmost) else { continue };
+        let label = format!("{}: {group}", display_name(&user.row));
+        let pending = PendingRequest { since_ms: row.created_ms, revision, label };
+        by_target.entry(RequestTarget::Group(topmost)).or_default().push(pending);
+    }
+    Ok(by_target)
+}
+
+/// Returns the recipients of the digests for a target. A registration request goes to the managers of the requested
+/// group if they are allowed to decide, and otherwise to the administrators.
+fn list_recipients(
+    view: &View<'_>,
+    realm: &StoredRecord<Realms>,
+    target: RequestTarget,
+) -> Result<Vec<EmailRecipient>, AbortError> {
+    let approvers = match target {
+        RequestTarget::Registration(Some(group))
+            if list_offered_groups(view, realm)?.iter().any(|offered| offered.id == group)
+                && !access::joining_grants_roles(view, &realm.key, &[group])? =>
+        {
+            list_responsible_users(view, &realm.key, group)?
+        }
+        RequestTarget::Registration(_) => list_administrators(view, &realm.key)?,
+        RequestTarget::Group(group) => {
+            let managers = list_responsible_users(view, &realm.key, group)?;
+            if managers.is_empty() {
+                return Ok(Vec::new());
+            }
+            managers
+        }
+    };
+    approver_recipients(view, realm, &approvers)
+}
+
+/// Returns the digests that are due now. It reads all pending requests, so call it only when a [`DigestCursor`] says
+/// that the result may have changed.
 ///
 /// # Errors
 /// When storage fails.
 pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<ApproverDigest>, AbortError> {
     let mut digests: BTreeMap<String, ApproverDigest> = BTreeMap::new();
     let incarnation = incarnation_of(view.revision());
-    let mut add =
-        |recipient: EmailRecipient, (since, revision): (u64, Revision), label: String, kind: PendingRequestKind| {
+    for (target, mut pending) in list_by_target(view, realm)? {
+        pending.sort_by_key(|request| Reverse(request.since_ms));
+        let newest = pending.iter().find(|request| incarnation_of(request.revision) == incarnation);
+        let newest_ms = newest.map_or(0, |request| request.since_ms);
+        for recipient in list_recipients(view, realm, target)? {
             let digest = digests
                 .entry(mailbox::key(&recipient.email))
                 .or_insert_with(|| ApproverDigest { recipient, ..ApproverDigest::default() });
-            match kind {
-                PendingRequestKind::Registration => digest.registration_count += 1,
-                PendingRequestKind::Group => digest.group_request_count += 1,
+            match target {
+                RequestTarget::Registration(_) => digest.registration_count += pending.len(),
+                RequestTarget::Group(_) => digest.group_request_count += pending.len(),
             }
-            digest.pending_requests.push((since, label));
-            if incarnation_of(revision) == incarnation {
-                digest.newest_request_at_ms = digest.newest_request_at_ms.max(since);
-            }
-        };
-    for request in registration::list(view, &realm.key, RequestStatus::Confirmed)? {
-        for recipient in approver_recipients(view, realm, &list_registration_approvers(view, realm, &request.row)?)? {
-            add(
-                recipient,
-                (request.row.changed_ms, request.revision),
-                request.row.full_name(),
-                PendingRequestKind::Registration,
-            );
-        }
-    }
-    // Realms from earlier releases have members who request groups, but may have no mail server. A realm that accepts
-    // registrations needs one anyway.
-    let group_requests =
-        if is_email_enabled(&realm.row) { requests::list_pending(view, &realm.key)? } else { Vec::new() };
-    for request in group_requests {
-        let user = user::get(view, &realm.key, request.row.user()?)?;
-        let group = unchecked::group::full_name(view, &realm.key, request.row.group()?)?;
-        let (Some(user), Some(group)) = (user, group) else { continue };
-        let approvers = list_approvers(view, &realm.key, &request.row)?;
-        // No approvers means that there is nothing left to decide.
-        for recipient in if approvers.is_empty() { Vec::new() } else { approver_recipients(view, realm, &approvers)? } {
-            add(
-                recipient,
-                (request.row.created_ms, request.revision),
-                format!("{}: {group}", display_name(&user.row)),
-                PendingRequestKind::Group,
-            );
+            let listed = pending.iter().take(MAX_LISTED_USERS);
+            digest.pending_requests.extend(listed.map(|request| (request.since_ms, request.label.clone())));
+            digest.newest_request_at_ms = digest.newest_request_at_ms.max(newest_ms);
         }
     }
     let mut due_digests = Vec::new();
@@ -118,22 +163,6 @@ pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<App
         }
     }
     Ok(due_digests)
-}
-
-/// Returns the approvers of a registration request: the managers of the requested group if they are allowed to decide,
-/// and otherwise the administrators.
-fn list_registration_approvers(
-    view: &View<'_>,
-    realm: &StoredRecord<Realms>,
-    request: &RegistrationRequest,
-) -> Result<Vec<StoredRecord<Users>>, AbortError> {
-    if let [group] = request.groups()?.as_slice()
-        && list_offered_groups(view, realm)?.iter().any(|offered| offered.id == *group)
-        && !access::joining_grants_roles(view, &realm.key, &[*group])?
-    {
-        return list_responsible_users(view, &realm.key, *group);
-    }
-    list_administrators(view, &realm.key)
 }
 
 /// Queues a due digest, unless another node has already done so. Returns `false` if the outbox is full and the digest
@@ -154,7 +183,7 @@ pub fn send_digest(
         return Ok(TxDecision::NoWrite(true));
     }
     let mut pending = digest.pending_requests.clone();
-    pending.sort_by_key(|(since, _)| std::cmp::Reverse(*since));
+    pending.sort_by_key(|(since, _)| Reverse(*since));
     let listed: Vec<&str> = pending.iter().take(MAX_LISTED_USERS).map(|(_, label)| label.as_str()).collect();
     let page = if digest.registration_count == 0 { "/requests/groups" } else { "/requests" };
     let email_request = EmailRequest {
@@ -164,7 +193,7 @@ pub fn send_digest(
             "registrations": digest.registration_count,
             "group_requests": digest.group_request_count,
             "people": listed,
-            "more": pending.len().saturating_sub(MAX_LISTED_USERS),
+            "more": (digest.registration_count + digest.group_request_count).saturating_sub(MAX_LISTED_USERS),
             "link": absolute_url(&realm.row, page),
         }),
         topic: &cursor_key,
@@ -181,12 +210,12 @@ pub fn send_digest(
 mod tests {
     use raft_store_core::DAY;
     use woad_identity::events::outbox::{self, MessageKind, MessageState, OutboxMessage};
-    use woad_identity::lifecycle::registration::RegistrationRequests;
+    use woad_identity::lifecycle::registration::{RegistrationRequest, RegistrationRequests};
     use woad_identity::realms::realm::{RealmPatch, SettingsPatch};
     use woad_identity::users::admin_role::{self, Role, RoleHolder};
     use woad_identity::users::group::{self, MembershipPeriod, NewGroup};
     use woad_identity::users::user::{Authority, Provenance, grant_authority};
-    use woad_identity::{Caller, GroupId, RequestId, UserId};
+    use woad_identity::{Caller, RequestId, UserId};
     use woad_test_realm::{TestRealm, vo};
 
     use super::*;
@@ -317,6 +346,23 @@ mod tests {
             assert_eq!(notified, expected.map(|name| (format!("{name}@example.org"), 1)));
             fixture.advance_time(DAY);
         }
+    }
+
+    #[test]
+    fn approvers_are_resolved_once_for_all_requests() {
+        let fixture = new_fixture();
+        add_other_administrators(&fixture);
+        let measure = || {
+            let before = fixture.memory_store.pairs_read();
+            fixture.memory_store.with_view(|view| list_due(view, &realm::get(view, &vo())?.unwrap())).unwrap();
+            fixture.memory_store.pairs_read() - before
+        };
+        add_confirmed_registration(&fixture, 1);
+        let for_one = measure();
+        for number in 2..=21 {
+            add_confirmed_registration(&fixture, number);
+        }
+        assert!(measure() <= for_one + 2 * 20, "each further request costs its index entry and its record");
     }
 
     #[test]

@@ -5,6 +5,7 @@
 //! emails.
 
 mod extend;
+mod group_scan;
 
 use std::time::Duration;
 
@@ -14,7 +15,7 @@ use woad_identity::events::outbox;
 use woad_identity::lifecycle::membership_expiry_cursor::{ExpiryNotice, ExpiryNotices, load_expiry_notice};
 use woad_identity::realms::realm::Realms;
 use woad_identity::unchecked::{group, user};
-use woad_identity::users::group::Memberships;
+use woad_identity::users::group::{MembersByGroup, Memberships};
 use woad_identity::{GroupId, RealmId, RecordKey as _, UserId};
 
 use crate::dates::format_last_day;
@@ -24,6 +25,7 @@ use crate::message_id::derive_randomness;
 use crate::recipients::approver_recipients;
 
 pub use extend::{ExpiringMemberships, ExtendMembershipError, extend, list_expiring};
+pub use group_scan::ExpiringGroupScan;
 
 /// The minimum time between the notice and the expiry.
 pub const NOTICE_PERIOD: Duration = Duration::from_secs(14 * DAY_SECS);
@@ -55,20 +57,27 @@ pub struct ExpiryNoticeBatch {
     covers_until_ms: u64,
 }
 
-/// Lists at most `limit` groups of a realm whose members may need notices, starting after `after`.
-///
-/// # Errors
-/// When storage fails.
-pub fn list_groups(
+/// Returns whether a realm sends notices about expiring memberships.
+#[must_use]
+pub fn is_enabled(view: &View<'_>, realm: &StoredRecord<Realms>) -> bool {
+    view.level() >= ClusterLevel::RELEASE_0_3 && is_email_enabled(&realm.row)
+}
+
+/// Returns the latest expiry time that a round of notices covers if it starts now.
+fn notice_horizon_ms(view: &View<'_>) -> u64 {
+    view.now().0 + NOTICE_PERIOD.as_secs() * 1000 + WEEK_MS
+}
+
+/// Lists the next page of a group's memberships without reading their users, so it includes users being deleted.
+fn list_membership_page(
     view: &View<'_>,
-    realm: &StoredRecord<Realms>,
-    after: Option<GroupId>,
-    limit: usize,
-) -> Result<Vec<GroupId>, AbortError> {
-    if view.level() < ClusterLevel::RELEASE_0_3 || !is_email_enabled(&realm.row) {
-        return Ok(Vec::new());
-    }
-    Ok(group::list(view, &realm.key, after, limit)?.into_iter().map(|group| group.id()).collect())
+    realm: &RealmId,
+    group: GroupId,
+    after: Option<UserId>,
+) -> Result<Vec<StoredRecord<Memberships>>, AbortError> {
+    let index_key = after.map(|user| (realm.clone(), group, user));
+    let record_key = after.map(|user| (realm.clone(), user, group));
+    view.page_index::<MembersByGroup>(&(realm.clone(), group), index_key.as_ref().zip(record_key.as_ref()), PAGE_SIZE)
 }
 
 /// Returns the next batch of notices for a group, or `None` if nothing is due.
@@ -80,7 +89,7 @@ pub fn next_batch(view: &View<'_>, realm: &RealmId, group: GroupId) -> Result<Op
     let previous_notice = load_expiry_notice(view, realm, group)?.map(|notice| notice.row).unwrap_or_default();
     let now = view.now().0;
     let next_ms = if previous_notice.notifying_until_ms == 0 {
-        now + NOTICE_PERIOD.as_secs() * 1000 + WEEK_MS
+        notice_horizon_ms(view)
     } else {
         previous_notice.notifying_until_ms
     };
@@ -91,7 +100,7 @@ pub fn next_batch(view: &View<'_>, realm: &RealmId, group: GroupId) -> Result<Op
     let mut members = Vec::new();
     let mut scanned = 0;
     while scanned < MAX_SCANNED && members.len() < MAX_NOTIFIED {
-        let page = group::list_members(view, realm, group, after, PAGE_SIZE)?;
+        let page = list_membership_page(view, realm, group, after)?;
         if page.is_empty() {
             after = None;
             break;
@@ -102,7 +111,10 @@ pub fn next_batch(view: &View<'_>, realm: &RealmId, group: GroupId) -> Result<Op
             after = Some(user);
             scanned += 1;
             let is_due = expires_ms > previous_notice.notified_until_ms.max(now) && expires_ms <= next_ms;
-            if is_due && !has_same_expiry_as_parent(view, realm, user, parent, expires_ms)? {
+            if is_due
+                && !has_same_expiry_as_parent(view, realm, user, parent, expires_ms)?
+                && user::get(view, realm, user)?.is_some()
+            {
                 members.push((user, expires_ms));
             }
             if members.len() == MAX_NOTIFIED {

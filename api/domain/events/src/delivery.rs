@@ -59,22 +59,26 @@ fn find_ready_cursor(
     .then_some(cursor))
 }
 
-/// Lists the subscriptions, each with its kind and whether it has pending events or an unfinished reconciliation. The
-/// kind is `None` for a subscription that is disabled or backing off after a failure.
-pub fn list_due(view: &View<'_>) -> Result<Vec<(SubscriptionKey, Option<SubscriptionKind>, bool)>, AbortError> {
+/// Lists a realm's subscriptions, each with its kind and whether it has pending events or an unfinished reconciliation.
+/// The kind is `None` for a subscription that is disabled or backing off after a failure.
+pub fn list_due(
+    view: &View<'_>,
+    realm: &RealmId,
+) -> Result<Vec<(SubscriptionKey, Option<SubscriptionKind>, bool)>, AbortError> {
     let mut targets = Vec::new();
-    for realm in realm::list(view)?.iter().filter(|_| view.level() >= ClusterLevel::RELEASE_0_3) {
-        for subscription in view.all::<SubscriptionsOfRealm>(&realm.key)? {
-            let kind = SubscriptionKind::from_row(&subscription.row)?;
-            let last = view.audit_head(realm.key.as_str())?.count;
-            let cursor = find_ready_cursor(view, &subscription.key)?;
-            let has_pending = cursor.as_ref().is_some_and(|cursor| {
-                cursor.row.position < last
-                    || cursor.row.rejection_streak.is_some_and(|streak| streak.retry_ms <= view.now().0)
-                    || (kind == SubscriptionKind::Scim && cursor.row.reconciled_ms == 0)
-            });
-            targets.push((subscription.key, cursor.map(|_| kind), has_pending));
-        }
+    if view.level() < ClusterLevel::RELEASE_0_3 {
+        return Ok(targets);
+    }
+    for subscription in view.all::<SubscriptionsOfRealm>(realm)? {
+        let kind = SubscriptionKind::from_row(&subscription.row)?;
+        let last = view.audit_head(realm.as_str())?.count;
+        let cursor = find_ready_cursor(view, &subscription.key)?;
+        let has_pending = cursor.as_ref().is_some_and(|cursor| {
+            cursor.row.position < last
+                || cursor.row.rejection_streak.is_some_and(|streak| streak.retry_ms <= view.now().0)
+                || (kind == SubscriptionKind::Scim && cursor.row.reconciled_ms == 0)
+        });
+        targets.push((subscription.key, cursor.map(|_| kind), has_pending));
     }
     Ok(targets)
 }

@@ -265,7 +265,7 @@ fn after_a_restore_a_scim_target_deactivates_users_who_were_created_since() {
 
     let new = restore_point_state.restore(&last);
     new.run(|tx| enable(tx, &vo(), "crm", EnableSubscriptionRequest::default(), &root())).unwrap();
-    assert_eq!(new.provision(), [(MIRA, "off"), (eve, "off")]);
+    assert_eq!(new.provision(), [(eve, "off"), (MIRA, "off")]);
     assert_eq!(new.provision(), [], "the account is not deleted later either");
 }
 

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use raft_store_core::{Timestamp, key_newtype};
+use raft_store_core::{AbortError, Key, KeyReader, KeyWriter, Timestamp, key_newtype};
 
 /// Maximum length of a client ID: the size of INDIGO IAM's column. The ID is included in every token.
 pub const MAX_CLIENT_ID: usize = 256;
@@ -207,7 +207,19 @@ impl MessageId {
     }
 }
 
-key_newtype!(RealmId, SourceId, ClientId, Kid, VoName, UserId, GroupId, MessageId, InvitationId, RequestId);
+impl Key for RealmId {
+    const IS_PARTITIONED: bool = true;
+
+    fn write(&self, to: &mut KeyWriter) {
+        self.0.write(to);
+    }
+
+    fn read(from: &mut KeyReader<'_>) -> Result<Self, AbortError> {
+        String::read(from).map(Self)
+    }
+}
+
+key_newtype!(SourceId, ClientId, Kid, VoName, UserId, GroupId, MessageId, InvitationId, RequestId);
 
 #[cfg(test)]
 mod tests {

@@ -19,6 +19,7 @@ pub mod ids;
 mod json;
 pub mod lifecycle;
 pub mod listing;
+pub mod mentions;
 pub mod mutant;
 pub mod opaque_token;
 pub mod protocols;

@@ -15,9 +15,11 @@ use crate::lifecycle::{
     aup, certificate_request, client_use, deletion_request, email_rate_limit, email_template, erasure, expiry,
     group_request, import_ledger, invitation, last_use, membership_expiry_cursor, registration,
 };
+use crate::mentions::MentionIndex;
 use crate::protocols::oauth::{authorize, code, device, exchange, refresh};
 use crate::protocols::{federation_key, voms};
 use crate::realms::realm;
+use crate::realms::realm_data::{OnRealmPurge, TablePurge};
 use crate::restore::restriction::{clients, extensions, groups, policies, realms, users};
 use crate::restore::table_lifecycle::{Lifecycle, OnExtract, OnRestore, OnScrub, TableLifecycle};
 use crate::restore::{hold_deadlines, keep_latest, scrub_records};
@@ -61,10 +63,12 @@ pub(crate) type PurgeFn = fn(&mut Tx<'_>, &RealmId, UserId, usize) -> Result<usi
 /// which every store is opened, or is overlooked by a deletion or a restore.
 ///
 /// The arrow is followed by, in this order: [`PersonalData`], the list of [`OnRestore`] actions, [`OnScrub`] and
-/// [`OnExtract`].
+/// [`OnExtract`]. A table whose key does not begin with a [`RealmId`] must also declare its [`OnRealmPurge`]; the
+/// records of all other tables are removed with their realm.
 macro_rules! tables {
     (
-        $($id:literal $name:ident: $table:ty => $personal_data:expr, [$($restore:expr),+], $scrub:expr, $extract:expr;)+
+        $($id:literal $name:ident: $table:ty =>
+            $personal_data:expr, [$($restore:expr),+], $scrub:expr, $extract:expr $(, $purge:expr)?;)+
     ) => {
         $(
             pub(crate) const $name: TableId = TableId($id);
@@ -86,16 +90,20 @@ macro_rules! tables {
         /// The actions of a restore, a scrubbed copy and an extract on each table.
         pub(crate) const LIFECYCLES: &[&dyn TableLifecycle] =
             &[$(&Lifecycle::<$table>::new($personal_data, &[$($restore),+], $scrub, $extract)),+];
+
+        /// The removal of a purged realm's records from each table.
+        pub(crate) const REALM_PURGES: &[TablePurge] = &[$(TablePurge::for_table::<$table>(&[$($purge)?])),+];
     };
 }
 
 use OnExtract::{OmittedForGroups, OmittedForUsers, Unrelated, Written};
+use OnRealmPurge::{ByRealmName, ClusterData, RealmRecord};
 use OnRestore::{End, Hold, HoldOnRead, KeepLatest, KeepLatestBy, List, Reapply, RollBack};
 use OnScrub::{Keep, Omit, Renew, Rewrite};
 use PersonalData::{Cursor, Expiring, ExpiringShared, NoUsers, Purged, Retained, UserRecord};
 
 tables! {
-    100 REALMS: realm::Realms => NoUsers, [List(realms::compare_realm)], Rewrite(scrub_records::scrub_realm), Unrelated;
+    100 REALMS: realm::Realms => NoUsers, [List(realms::compare_realm)], Rewrite(scrub_records::scrub_realm), Unrelated, RealmRecord;
     101 REALM_SECRETS: realm::secrets::RealmSecrets => NoUsers, [RollBack], Renew, Unrelated;
     102 SIGNING_KEYS: keys::SigningKeys => NoUsers, [KeepLatestBy(keep_latest::plan_signing_keys)], Renew, Unrelated;
     // Retains the ID of the user who last changed a client's status, which no longer resolves after the deletion.
@@ -126,14 +134,14 @@ tables! {
     330 RECENT_SIGN_INS: signin::RecentSignIns => Purged(1, signin::recent::purge), [RollBack], Omit, OmittedForUsers;
     118 REALM_LOGOS: realm::Logos => NoUsers, [RollBack], Keep, Unrelated;
     119 REVOKED_GRANTS: token::RevokedGrants => NoUsers, [Reapply], Omit, Unrelated;
-    120 REJECTION_BATCHES: rejection::RejectionBatches => NoUsers, [RollBack], Omit, Unrelated;
-    121 AUDIT_KEYS: audit::AuditKeys => NoUsers, [RollBack], Omit, Unrelated;
-    122 AUDIT_CHECKPOINTS: audit::Checkpoints => NoUsers, [RollBack], Omit, Unrelated;
-    123 AUDIT_RETENTIONS: audit::Retentions => NoUsers, [KeepLatestBy(keep_latest::plan_retentions)], Keep, Unrelated;
+    120 REJECTION_BATCHES: rejection::RejectionBatches => NoUsers, [RollBack], Omit, Unrelated, ByRealmName;
+    121 AUDIT_KEYS: audit::AuditKeys => NoUsers, [RollBack], Omit, Unrelated, ClusterData;
+    122 AUDIT_CHECKPOINTS: audit::Checkpoints => NoUsers, [RollBack], Omit, Unrelated, ByRealmName;
+    123 AUDIT_RETENTIONS: audit::Retentions => NoUsers, [KeepLatestBy(keep_latest::plan_retentions)], Keep, Unrelated, ByRealmName;
     124 GROUP_REMAINS: group::DeletedGroups => NoUsers, [RollBack], Keep, Unrelated;
-    125 CLUSTER_SETTINGS: cluster_settings::LatestSettings => NoUsers, [List(realms::compare_cluster_settings)], Omit, Unrelated;
-    126 PAST_INCARNATIONS: restore::PastIncarnations => NoUsers, [RollBack], Keep, Unrelated;
-    127 PREVIOUS_CLUSTER_SETTINGS: cluster_settings::PreviousSettings => NoUsers, [RollBack], Omit, Unrelated;
+    125 CLUSTER_SETTINGS: cluster_settings::LatestSettings => NoUsers, [List(realms::compare_cluster_settings)], Omit, Unrelated, ClusterData;
+    126 PAST_INCARNATIONS: restore::PastIncarnations => NoUsers, [RollBack], Keep, Unrelated, ClusterData;
+    127 PREVIOUS_CLUSTER_SETTINGS: cluster_settings::PreviousSettings => NoUsers, [RollBack], Omit, Unrelated, ClusterData;
     128 HELD_END_TIMES: restore::HeldEndTimes => Purged(1, restore::purge_held), [RollBack], Keep, Written;
     129 VOS: voms::Vos => NoUsers, [List(realms::compare_vo)], Keep, Unrelated;
     130 VO_SIGNERS: voms::VoSigners => NoUsers, [KeepLatestBy(keep_latest::plan_vo_signers)], Omit, Unrelated;
@@ -150,8 +158,8 @@ tables! {
     140 REALM_SCOPES: realm_scope::RealmScopes => NoUsers,
         [List(policies::compare_realm_scope)], Rewrite(scrub_records::scrub_realm_scope), Unrelated;
     // Holds addresses for at most eleven days. An email in doubt is kept until an operator has decided.
-    142 OUTBOX: outbox::Outbox => ExpiringShared, [HoldOnRead(hold_deadlines::MESSAGES)], Omit, Unrelated;
-    145 OUTBOX_CONTENTS: outbox::MessageContents => ExpiringShared, [RollBack], Omit, Unrelated;
+    142 OUTBOX: outbox::Outbox => ExpiringShared, [HoldOnRead(hold_deadlines::MESSAGES)], Omit, Unrelated, ByRealmName;
+    145 OUTBOX_CONTENTS: outbox::MessageContents => ExpiringShared, [RollBack], Omit, Unrelated, ByRealmName;
     144 ACCEPTABLE_USE_POLICIES: aup::AupDocuments => NoUsers,
         [List(policies::compare_aup)], Rewrite(scrub_records::scrub_aup), Unrelated;
     154 AUP_REMINDERS: aup::AupReminders => Cursor, [RollBack], Omit, Unrelated;
@@ -174,7 +182,7 @@ tables! {
     152 EMAIL_COUNTS: email_rate_limit::EmailCounts => ExpiringShared, [RollBack], Omit, Unrelated;
     // Holds keyed hashes that recognise an erased user, and the user to search for while the erasure is in progress.
     146 ERASED_USERS: erasure::ErasedUsers => NoUsers, [KeepLatestBy(keep_latest::plan_erasures)], Omit, Unrelated;
-    156 EVENT_REMAINS: audit::RedactedEvents => NoUsers, [Reapply], Omit, Unrelated;
+    156 EVENT_REMAINS: audit::RedactedEvents => NoUsers, [Reapply], Omit, Unrelated, ByRealmName;
     157 DAILY_STATS: stats::DailyStats => NoUsers, [RollBack], Omit, Unrelated;
     143 GRANTED_ROLES: admin_role::RoleGrants => Purged(1, |tx, realm, user, _| admin_role::purge(tx, realm, user)),
         [Reapply, Hold(hold_deadlines::ROLES)], Keep, OmittedForUsers;
@@ -232,10 +240,10 @@ tables! {
     // Holds the ID of a role's holder until an operator applies or drops the date.
     188 HELD_ROLE_ENDS: restore::HeldRoleEnds => Retained, [RollBack], Keep, Unrelated;
     // Holds user IDs until an operator acknowledges the list.
-    189 REVERTED_RESTRICTIONS: restore::RevertedRestrictions => Retained, [RollBack], Omit, Unrelated;
+    189 REVERTED_RESTRICTIONS: restore::RevertedRestrictions => Retained, [RollBack], Omit, Unrelated, ByRealmName;
     // The leader counts the queues again within seconds.
-    195 QUEUE_LIMITS: outbox::QueueLimits => NoUsers, [RollBack], Omit, Unrelated;
-    196 INCARNATION_TAGS: restore::IncarnationTags => NoUsers, [RollBack], Keep, Unrelated;
+    195 QUEUE_LIMITS: outbox::QueueLimits => NoUsers, [RollBack], Omit, Unrelated, ByRealmName;
+    196 INCARNATION_TAGS: restore::IncarnationTags => NoUsers, [RollBack], Keep, Unrelated, ClusterData;
     // Holds an erased user's ID, encrypted, for two weeks.
     197 ERASURE_NOTICES: erasure::ErasureNotices => Retained, [RollBack], Omit, Unrelated;
     // Derived from accounts and memberships by the leader.
@@ -256,6 +264,9 @@ tables! {
     320 CLIENT_USES: client_use::ClientUses => Purged(1, client_use::purge), [RollBack], Omit, OmittedForUsers;
     321 DELETION_REQUESTS: deletion_request::DeletionRequests => Purged(1, deletion_request::purge),
         [KeepLatestBy(keep_latest::copy_deletion_requests)], Omit, OmittedForUsers;
+    // Holds hashes of the IDs and IP addresses in audit events. An erasure removes them when it redacts the events.
+    400 AUDIT_INDEX: audit::IndexEntries => NoUsers, [RollBack], Omit, Unrelated, ByRealmName;
+    401 AUDIT_INDEX_RANGES: audit::IndexedRanges => NoUsers, [RollBack], Omit, Unrelated, ByRealmName;
 }
 
 /// Returns the indexes that were added to tables which already had records.
@@ -272,6 +283,14 @@ pub fn late_indexes() -> Vec<IndexBackfill> {
         IndexBackfill::for_index::<factor::FactorsByCredential>(),
         IndexBackfill::for_index::<app_role::AssignmentsByRole>(),
         IndexBackfill::for_index::<user::UsersByCanonicalIdentity>(),
+        IndexBackfill::for_index::<invitation::ClaimedInvitations>(),
+        IndexBackfill::for_index::<client::registration::RegistrationsByRealmExpiry>(),
+        IndexBackfill::for_index::<MentionIndex<user::Users>>(),
+        IndexBackfill::for_index::<MentionIndex<client::Clients>>(),
+        IndexBackfill::for_index::<MentionIndex<client::registration::Registrations>>(),
+        IndexBackfill::for_index::<MentionIndex<registration::RegistrationRequests>>(),
+        IndexBackfill::for_index::<MentionIndex<access_review::ReviewItems>>(),
+        IndexBackfill::for_index::<MentionIndex<subscription::ProvisionedUsers>>(),
     ]
 }
 
@@ -324,6 +343,7 @@ pub(crate) const CERTIFICATE_REQUESTS_BY_SUBJECT: IndexId = IndexId(391);
 pub(crate) const PENDING_DELETION_REQUESTS: IndexId = IndexId(320);
 pub(crate) const ADMINISTRATOR_GRANTS: IndexId = IndexId(355);
 pub(crate) const INVITATION_BY_TOKEN: IndexId = IndexId(150);
+pub(crate) const CLAIMED_INVITATIONS: IndexId = IndexId(430);
 pub(crate) const INVITATION_LINK_BY_TOKEN: IndexId = IndexId(360);
 pub(crate) const CONSENTS_BY_CLIENT: IndexId = IndexId(170);
 pub(crate) const CLIENTS_WITH_HOME_PAGE: IndexId = IndexId(171);
@@ -333,6 +353,13 @@ pub(crate) const ERASURES_IN_PROGRESS: IndexId = IndexId(165);
 pub(crate) const LOGOUTS_DUE: IndexId = IndexId(172);
 pub(crate) const ORGANISATION_BY_DOMAIN: IndexId = IndexId(173);
 pub(crate) const ORGANISATION_BY_SOURCE: IndexId = IndexId(174);
+pub(crate) const MENTIONS_IN_USERS: IndexId = IndexId(400);
+pub(crate) const MENTIONS_IN_CLIENTS: IndexId = IndexId(401);
+pub(crate) const MENTIONS_IN_REGISTRATIONS: IndexId = IndexId(402);
+pub(crate) const MENTIONS_IN_REGISTRATION_REQUESTS: IndexId = IndexId(403);
+pub(crate) const MENTIONS_IN_REVIEW_ITEMS: IndexId = IndexId(404);
+pub(crate) const MENTIONS_IN_PROVISIONED_USERS: IndexId = IndexId(405);
+pub(crate) const REGISTRATIONS_BY_REALM_EXPIRY: IndexId = IndexId(410);
 
 pub(crate) const ALL_REALMS: SetId = SetId(100);
 pub(crate) const REALM_SETTINGS: SetId = SetId(101);
@@ -385,6 +412,8 @@ pub(crate) const SIGN_IN_RULES_OF_REALM: SetId = SetId(206);
 pub(crate) const HOOKS_OF_REALM: SetId = SetId(207);
 pub(crate) const CERTIFICATE_REQUESTS_OF_USER: SetId = SetId(209);
 
+/// The IDs of this crate's markers. The key of each must begin with the realm, with which the marker is removed.
+pub(crate) const MARKER_IDS: std::ops::RangeInclusive<u16> = 100..=999;
 pub(crate) const REALM_NOT_BEFORE: MarkerId = MarkerId(100);
 pub(crate) const CLIENT_NOT_BEFORE: MarkerId = MarkerId(101);
 // 102 was a marker for grants, and must not be reused.
@@ -393,3 +422,5 @@ pub(crate) const CONSENT_NOT_BEFORE: MarkerId = MarkerId(104);
 pub(crate) const GROUP_NAMES_CHANGED: MarkerId = MarkerId(105);
 pub(crate) const POLICIES_SAVED: MarkerId = MarkerId(106);
 pub(crate) const TRUST_NOT_BEFORE: MarkerId = MarkerId(310);
+/// The exception to the rule above: it belongs to the cluster, and its key is empty.
+pub(crate) const ANY_REALM_PURGED: MarkerId = MarkerId(440);

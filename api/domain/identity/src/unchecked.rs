@@ -92,7 +92,7 @@ pub mod references {
 
 /// Application role lookups.
 pub mod app_role {
-    pub use crate::users::app_role::effective::{assigned_to_groups, list_assignments};
+    pub use crate::users::app_role::effective::{assigned_to_groups, list_assignments, list_group_assignments};
 }
 
 /// Client lookups, and the subjects by which clients know users.

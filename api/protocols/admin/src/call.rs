@@ -23,7 +23,7 @@ use woad_identity::access::{self, Permission, ReadAccess};
 use woad_identity::events::rejection::RejectionKind;
 use woad_identity::realms::realm::{self, Realms};
 use woad_identity::transaction_step::{self, HandlerError, OperationError};
-use woad_identity::{Caller, RealmId, UserId};
+use woad_identity::{Caller, DomainError, RealmId, UserId};
 
 use crate::node_lifecycle::RunningNode;
 use crate::stale_reads::{ResponseAge, STALE};
@@ -312,6 +312,24 @@ impl ClusterCall {
         Ok(realm::get(read, &self.realm_id()?)?.ok_or_else(realm_not_found)?)
     }
 
+    /// Rejects a request for a deleted realm before its handler runs, because some handlers use the store directly. A
+    /// quorum is consulted only if the realm is deleted in this replica's state.
+    pub(crate) async fn check_realm_not_deleted(&self) -> Result<(), Problem> {
+        let Ok(id) = self.realm_id() else { return Ok(()) };
+        let find = |view: &View<'_>| realm::find_deletion_error(view, &id);
+        let local = self.services.store.view(&self.request, Freshness::Local, find).await;
+        if local.is_ok_and(|found| found.value.is_some()) { self.read(|_| Ok(())).await } else { Ok(()) }
+    }
+
+    /// Rejects a request whose path specifies a deleted realm.
+    fn reject_deleted_realm(&self, read: &impl Read) -> Result<(), HandlerError<Problem>> {
+        let Ok(id) = self.realm_id() else { return Ok(()) };
+        match realm::find_deletion_error(read, &id)? {
+            Some(error) => Err(Problem::from(DomainError::from(error)).into()),
+            None => Ok(()),
+        }
+    }
+
     /// Returns read access to a realm's records, if the caller still has the permission that admitted them.
     pub(crate) fn authorize_read<'a, R: Read>(
         &'a self,
@@ -335,9 +353,11 @@ impl ClusterCall {
         let store = &self.services.store;
         let follows_change = matches!(freshness, Freshness::AtLeast(_));
         let explain = if follows_change { denial::explain_after_change } else { denial::explain };
-        let result = store
-            .view(&self.request, freshness, |view| transaction_step::split_abort(read_fn(view).map_err(explain)))
-            .await?;
+        let read = |view: &View<'_>| {
+            let result = self.reject_deleted_realm(view).and_then(|()| read_fn(view));
+            transaction_step::split_abort(result.map_err(explain))
+        };
+        let result = store.view(&self.request, freshness, read).await?;
         if self.query_param(STALE) == Some("true") {
             self.age.record(result.age);
         }
@@ -378,7 +398,11 @@ impl ClusterCall {
         &self,
         mut steps: impl FnMut(&mut Tx<'_>) -> Result<T, HandlerError<Problem>> + Send,
     ) -> Result<StoreResponse<T>, Problem> {
-        self.services.transact(&self.request, |tx| steps(tx).map_err(denial::explain)).await
+        let run = |tx: &mut Tx<'_>| {
+            self.reject_deleted_realm(tx)?;
+            steps(tx).map_err(denial::explain)
+        };
+        self.services.transact(&self.request, run).await
     }
 }
 

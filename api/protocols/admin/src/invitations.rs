@@ -91,7 +91,13 @@ async fn load_views(call: &ClusterCall, fresh: Freshness) -> Result<Vec<Invitati
 }
 
 async fn load_view(call: &ClusterCall, id: &str, fresh: Freshness) -> Result<InvitationView, Problem> {
-    load_views(call, fresh).await?.into_iter().find(|entry| entry.id == id).ok_or_else(invitation_not_found)
+    let id = InvitationId::parse(id).map_err(|_| invitation_not_found())?;
+    let found = call.read_at(fresh, |view| {
+        let realm = call.load_realm(view)?;
+        let open = invitation::find_open(view, &realm.key, id, &call.caller)?.ok_or_else(invitation_not_found)?;
+        Ok(InvitationView::from_resolved(open)?)
+    });
+    found.await
 }
 
 /// Handles `GET /v1/realms/{realm}/invitations`.

@@ -74,6 +74,8 @@ mod outbox;
 #[cfg(test)]
 mod outbox_test;
 mod path;
+mod realm_deletion;
+mod realm_issuer;
 mod realms;
 #[cfg(test)]
 mod references_test;
@@ -173,6 +175,8 @@ fn add_cluster_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(cluster_api::FINALISE_UPGRADE, cluster::upgrade::finalise_upgrade)
         .with(cluster_api::CONSISTENCY, cluster::consistency::show)
         .with(cluster_api::VERIFY, cluster::consistency::verify)
+        .with(cluster_api::PREPARE_COMPACTION, cluster::compaction::prepare)
+        .with(cluster_api::COMPACT_MEMBER, cluster::compaction::compact_member)
         .with(cluster_api::STATS, cluster::stats::show)
         .with(cluster_api::PROGRAMS, cluster::binaries::show)
         .with(cluster_api::RESTART, cluster::restart::restart)
@@ -213,6 +217,12 @@ fn add_realm_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(realm::LIST, realms::list)
         .with_permission(ReadRealm, realm::SHOW, realms::show)
         .with_permission_and_domain_body(Administer, realm::UPDATE, realms::update)
+        .with(realm::DELETE, realm_deletion::delete)
+        .with(realm::RECOVER, realm_deletion::recover)
+        .with(realm::PURGE, realm_deletion::purge)
+        .with(realm::PREVIEW_ISSUER, realm_issuer::preview)
+        .with(realm::SET_ISSUER, realm_issuer::set)
+        .with(realm::RETIRE_ISSUER, realm_issuer::retire)
         .with(signing_key::KEYS, keys::list)
         .with(signing_key::ROTATE_KEY, keys::rotate_key)
         .with(signing_key::IMPORT_KEYS, keys::import_keys)

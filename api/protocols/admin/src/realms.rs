@@ -20,10 +20,20 @@ use crate::call::{AdminCall, ClusterCall, bad_request, realm_not_found};
 use crate::keys::generate_keys;
 use crate::responses::CreatedResponse;
 
+/// An earlier issuer that a realm still accepts.
+#[derive(Serialize, JsonSchema)]
+struct PreviousIssuerView {
+    issuer: String,
+    accepted_until_ms: u64,
+}
+
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct RealmView {
     id: String,
     issuer: String,
+    /// The earlier issuers that are still accepted, newest first; omitted if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    previous_issuers: Vec<PreviousIssuerView>,
     hosts: Vec<String>,
     display_name: String,
     created_ms: u64,
@@ -37,9 +47,15 @@ impl RealmView {
         let mut row = with_group_names(view, realm)?;
         // Release 0.3 returned this setting as IDs.
         row.second_factor_groups.clone_from(&realm.row.second_factor_groups);
+        let previous = row.previous_issuers.iter().filter(|previous| previous.is_accepted(view.now()));
+        let previous = previous.map(|previous| PreviousIssuerView {
+            issuer: previous.issuer.clone(),
+            accepted_until_ms: previous.accepted_until_ms,
+        });
         Ok(Self {
             id: realm.key.to_string(),
             issuer: row.issuer.clone(),
+            previous_issuers: previous.collect(),
             hosts: row.hosts.clone(),
             display_name: row.display_name.clone(),
             created_ms: row.created_ms,
@@ -49,7 +65,7 @@ impl RealmView {
     }
 }
 
-fn invalid_realm(detail: impl Into<String>) -> Problem {
+pub(crate) fn invalid_realm(detail: impl Into<String>) -> Problem {
     bad_request(detail).with_kind("invalid-realm")
 }
 
@@ -70,11 +86,40 @@ fn parse_new_realm(body: &CreateRealmRequest<SettingsPatch>) -> Result<NewRealm,
     Ok(NewRealm { id, issuer, hosts, display_name: body.display_name.clone(), settings })
 }
 
-async fn load_view(call: &ClusterCall, id: &RealmId, freshness: Freshness) -> Result<RealmView, Problem> {
+pub(crate) async fn load_view(call: &ClusterCall, id: &RealmId, freshness: Freshness) -> Result<RealmView, Problem> {
     call.read_at(freshness, |view| {
         Ok(RealmView::from_stored(view, &realm::get(view, id)?.ok_or_else(realm_not_found)?)?)
     })
     .await
+}
+
+/// A realm that is deleted, but not yet removed.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct DeletedRealmView {
+    id: String,
+    issuer: String,
+    hosts: Vec<String>,
+    display_name: String,
+    deleted_ms: u64,
+    /// When the purge begins, or began.
+    purge_ms: u64,
+    /// Whether the purge has begun, so that the realm cannot be recovered.
+    purging: bool,
+}
+
+impl From<StoredRecord<Realms>> for DeletedRealmView {
+    fn from(StoredRecord { key, row, .. }: StoredRecord<Realms>) -> Self {
+        let deletion = row.deletion.unwrap_or_default();
+        Self {
+            id: key.to_string(),
+            issuer: row.issuer,
+            hosts: row.hosts,
+            display_name: row.display_name,
+            deleted_ms: deletion.deleted_ms,
+            purge_ms: deletion.purge_ms,
+            purging: deletion.is_purging,
+        }
+    }
 }
 
 /// Handles `POST /v1/realms`.
@@ -107,14 +152,21 @@ pub(crate) async fn create(
 #[schemars(rename = "RealmList")]
 pub(crate) struct ListRealmsResponse {
     realms: Vec<RealmView>,
+    /// The realms that are deleted but not yet removed; omitted if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    deleted: Vec<DeletedRealmView>,
 }
 
 /// Handles `GET /v1/realms`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRealmsResponse>, Problem> {
-    let realms = call.read(|view| {
-        Ok(realm::list(view)?.iter().map(|realm| RealmView::from_stored(view, realm)).collect::<Result<_, _>>()?)
+    let response = call.read(|view| {
+        let realms = realm::list(view)?;
+        Ok(ListRealmsResponse {
+            realms: realms.iter().map(|realm| RealmView::from_stored(view, realm)).collect::<Result<_, _>>()?,
+            deleted: realm::list_deleted(view)?.into_iter().map(DeletedRealmView::from).collect(),
+        })
     });
-    Ok(Json(ListRealmsResponse { realms: realms.await? }))
+    response.await.map(Json)
 }
 
 /// Handles `GET /v1/realms/{realm}`.

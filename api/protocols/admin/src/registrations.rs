@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use axum::Json;
-use raft_store_core::{Freshness, StoredRecord, Tx, View};
+use raft_store_core::{AbortError, Freshness, StoredRecord, Tx, View};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::EmptyBody;
@@ -141,12 +141,14 @@ fn find_request(
         return Ok(get(view, &realm.key, id)?.ok_or_else(registration_not_found)?);
     }
     let name = fold::word(name);
-    let mut candidates = registration::list(view, realm, &RequestStatus::ALL, &call.caller)?;
-    candidates.retain(|candidate| {
-        fold::user_name(&candidate.row.user_name) == name || fold::email(&candidate.row.email) == name
-    });
-    if candidates.iter().any(|candidate| candidate.row.status().is_ok_and(RequestStatus::is_open)) {
-        candidates.retain(|candidate| candidate.row.status().is_ok_and(RequestStatus::is_open));
+    let list_matches = |statuses: &[RequestStatus]| -> Result<Vec<StoredRecord<RegistrationRequests>>, AbortError> {
+        let mut requests = registration::list(view, realm, statuses, &call.caller)?;
+        requests.retain(|found| fold::user_name(&found.row.user_name) == name || fold::email(&found.row.email) == name);
+        Ok(requests)
+    };
+    let mut candidates = list_matches(&[RequestStatus::New, RequestStatus::Confirmed])?;
+    if candidates.is_empty() {
+        candidates = list_matches(&[RequestStatus::Approved, RequestStatus::Rejected])?;
     }
     match <[_; 1]>::try_from(candidates) {
         Ok([candidate]) => Ok(candidate),

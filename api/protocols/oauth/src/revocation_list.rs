@@ -1,5 +1,7 @@
 //! `POST /revocations`: the signed revocation list, for clients that may introspect tokens.
 
+use std::borrow::Cow;
+
 use axum::response::{IntoResponse, Response};
 use http::header::CONTENT_TYPE;
 use raft_store_core::{AbortError, EvaluatedTx, Freshness, View};
@@ -28,6 +30,7 @@ impl ClientOperationError for RevocationsRequestError {}
 
 fn load_page(
     services: &Services,
+    call: &ClientCall,
     view: &View<'_>,
     (realm, client): &RealmClient,
     since: u64,
@@ -39,7 +42,14 @@ fn load_page(
     if should_record_use(client.record(), raft_store_core::Read::now(view)) {
         services.activity.record(&realm.key, LifecycleSubject::Client(client.id().clone()));
     }
-    Ok(build_revocation_page(view, realm, &services.keys, client, since, page)?.map_err(RevocationsRequestError::from))
+    // A service that is configured with a previous issuer compares the list's `iss` with that one.
+    let issuer = call.requested_issuer(&realm.row, raft_store_core::Read::now(view));
+    let mut published = Cow::Borrowed(realm);
+    if issuer != realm.row.issuer {
+        issuer.clone_into(&mut published.to_mut().row.issuer);
+    }
+    Ok(build_revocation_page(view, &published, &services.keys, client, since, page)?
+        .map_err(RevocationsRequestError::from))
 }
 
 /// Handles the request with a linearizable read, so that the list has every revocation that any replica has
@@ -53,12 +63,12 @@ pub(crate) async fn handle(services: Services, mut call: ClientCall) -> Result<R
     let page = call.form.get("page").unwrap_or_default();
     let outcome = if call.credentials.is_single_use() {
         Box::pin(read_with_single_use_credentials(&services, &call, |tx, authenticated| {
-            load_page(&services, EvaluatedTx::new(tx).before(), authenticated, since, page)
+            load_page(&services, &call, EvaluatedTx::new(tx).before(), authenticated, since, page)
         }))
         .await?
     } else {
         let query = |view: &View<'_>| match authenticate_client(view, &call)? {
-            Ok(authenticated) => load_page(&services, view, &authenticated, since, page),
+            Ok(authenticated) => load_page(&services, &call, view, &authenticated, since, page),
             Err(error) => Ok(Err(error.into())),
         };
         services.store.view(&call.context.store_request(), Freshness::Linearizable, query).await?

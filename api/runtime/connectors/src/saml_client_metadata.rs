@@ -7,7 +7,7 @@ use woad_http::Services;
 use woad_identity::RealmId;
 use woad_identity::access::{self, Permission};
 use woad_identity::clients::client::ClientPatch;
-use woad_outgoing::RequestPurpose;
+use woad_outgoing::{RequestPurpose, Requester};
 use woad_saml::SamlSp;
 
 use crate::context::SourceRequestContext;
@@ -19,9 +19,10 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 ///
 /// # Errors
 /// The reason why there is no metadata.
-pub async fn fetch(services: &Services, url: &str) -> Result<String, String> {
+pub async fn fetch(services: &Services, realm: &RealmId, url: &str) -> Result<String, String> {
     let outgoing = services.outgoing.as_deref().ok_or("outgoing requests are disabled on this node")?;
-    let download = to_memory(outgoing, RequestPurpose::Metadata, url, "", SamlSp::MAX_METADATA_BYTES);
+    let requester = Requester { purpose: RequestPurpose::Metadata, realm: Some(realm.as_str()) };
+    let download = to_memory(outgoing, requester, url, "", SamlSp::MAX_METADATA_BYTES);
     let document = tokio::time::timeout(TIMEOUT, download).await.map_err(|_| "the server did not respond in time")?;
     String::from_utf8(document.map_err(|error| error.to_string())?).map_err(|_| "the metadata is not UTF-8".to_owned())
 }
@@ -41,7 +42,8 @@ pub async fn complete_patch(
         access::authorize(view, realm, &context.caller, Permission::ManageClients).map(drop)
     });
     check.await?;
-    let fetched = fetch(context.services, url).await.map_err(|reason| format!("{url} cannot be fetched: {reason}"));
+    let fetched =
+        fetch(context.services, realm, url).await.map_err(|reason| format!("{url} cannot be fetched: {reason}"));
     patch.is_saml_metadata_fetched = true;
     Ok(fetched.map(|metadata| patch.saml_metadata = Some(metadata)))
 }

@@ -3,10 +3,10 @@
 
 use std::sync::OnceLock;
 
-use raft_store_core::{Freshness, StoreResponse, StoredRecord};
+use raft_store_core::{Freshness, StoreResponse, StoredRecord, Timestamp};
 use woad_identity::authentication::hook::HookAnswers;
 use woad_identity::clients::client::{self, GrantType, SecretUse};
-use woad_identity::realms::realm::Realms;
+use woad_identity::realms::realm::{HostName, Realm, Realms};
 use woad_identity::tokens::sender_constraint::{DpopError, DpopProof, ProofOfPossession};
 
 use crate::client_proof::ProofResolver;
@@ -38,6 +38,8 @@ pub struct ClientCall {
     pub dpop_proof: Option<Box<Result<DpopProof, DpopError>>>,
     /// The answers that hooks have given to this request.
     pub hook_answers: HookAnswers,
+    /// The request's host, if the realm has previous issuers.
+    host: Option<HostName>,
     pub(crate) rate_limit: ClientRateLimit,
     /// Set when the operation has authenticated the client by a secret.
     pub(crate) secret_use: OnceLock<SecretUse>,
@@ -54,6 +56,14 @@ impl ClientCall {
     #[must_use]
     pub fn proof_of_possession(&self) -> ProofOfPossession {
         ProofOfPossession::from_client_certificate(self.context.cert_chain.leaf())
+    }
+
+    /// Returns the accepted issuer of `realm` that the client is configured with: the one in the `iss` parameter, or
+    /// else the one at the request's host.
+    #[must_use]
+    pub fn requested_issuer<'a>(&self, realm: &'a Realm, now: Timestamp) -> &'a str {
+        let named = realm.accepted_issuers(now).find(|issuer| self.form.get("iss") == Some(*issuer));
+        named.or_else(|| self.host.as_ref().map(|host| realm.issuer_at(host, None, now))).unwrap_or(&realm.issuer)
     }
 
     async fn from_form_request(
@@ -100,6 +110,7 @@ impl ClientCall {
         let proof =
             dpop::has_header(&incoming.parts).then(|| Box::new(dpop::parse_proof(&incoming.parts, &realm.row, None)));
         Ok(Self {
+            host: host::for_previous_issuers(&realm.row, &incoming.parts),
             context: incoming.context,
             realm,
             credentials,

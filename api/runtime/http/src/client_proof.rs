@@ -93,7 +93,7 @@ impl ProofResolver<'_> {
         let request = self.context.store_request();
         let now = self.services.store.view(&request, Freshness::Local, |view| Ok(view.now())).await.ok()?.value;
         // An assertion that is invalid anyway must not trigger an outgoing request.
-        assertion.validate(&self.realm.row.issuer, now).ok()?;
+        assertion.validate(assertion.select_issuer(&self.realm.row, now), now).ok()?;
         self.fetch_keys(id, &uri, |keys| assertion.is_signed_by(keys)).await
     }
 

@@ -5,8 +5,8 @@ use serde_json::{Value, json};
 use woad_identity::users::data_export::{AuditExportPage, export_audit_events, export_records};
 use woad_identity::{Caller, RealmId, UserId};
 
-/// Maximum number of audit log reads. Each covers a few thousand events, so that a long log does not keep a node busy
-/// with one user.
+/// Maximum number of audit log reads. Each returns up to 500 of the user's events or, while the log is not indexed yet,
+/// examines a few thousand events.
 const MAX_AUDIT_PAGES: usize = 100;
 
 /// Builds the export document, or returns `None` if the user does not exist.

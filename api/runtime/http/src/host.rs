@@ -4,7 +4,7 @@ use http::header::HOST;
 use http::request::Parts;
 use http::{HeaderMap, Uri};
 use raft_store_core::{Freshness, StoreError, StoredRecord};
-use woad_identity::realms::realm::{self, HostName, Realms};
+use woad_identity::realms::realm::{self, HostName, Realm, Realms};
 
 use crate::context::RequestContext;
 use crate::error::{ErrorFormat, HttpRequestError, OAuthError};
@@ -18,6 +18,11 @@ use crate::services::Services;
 /// [`HttpRequestError::Misdirected`] when the value is not a valid host.
 pub fn from_parts(parts: &Parts) -> Result<HostName, HttpRequestError> {
     parse_host(&parts.uri, &parts.headers)
+}
+
+/// Returns the request's host, but only if it is needed to choose between the realm's issuers.
+pub(crate) fn for_previous_issuers(realm: &Realm, parts: &Parts) -> Option<HostName> {
+    if realm.previous_issuers.is_empty() { None } else { from_parts(parts).ok() }
 }
 
 fn parse_host(uri: &Uri, headers: &HeaderMap) -> Result<HostName, HttpRequestError> {

@@ -16,6 +16,10 @@ use crate::services::Services;
 #[derive(Clone, Copy)]
 pub(crate) struct ResolvedRoute(pub(crate) &'static str);
 
+/// The path with which a request under an issuer's path arrived, before it was rewritten.
+#[derive(Clone)]
+pub(crate) struct RequestedPath(pub(crate) String);
+
 /// Returns the route that a request maps to, and the rewritten URI.
 pub(crate) async fn resolve(
     services: &Services,
@@ -23,7 +27,7 @@ pub(crate) async fn resolve(
     parts: &Parts,
 ) -> Option<(ResolvedRoute, Uri)> {
     let realm = host::find_local_realm(services, context, &parts.uri, &parts.headers).await?;
-    let path = resolve_issuer_relative(&realm.row.issuer, parts.uri.path())?;
+    let path = realm.row.reserved_issuers().find_map(|issuer| resolve_issuer_relative(issuer, parts.uri.path()))?;
     let query = parts.uri.query().map(|query| format!("?{query}")).unwrap_or_default();
     let mut uri = parts.uri.clone().into_parts();
     uri.path_and_query = Some(format!("{path}{query}").parse().ok()?);
@@ -32,6 +36,8 @@ pub(crate) async fn resolve(
 
 /// Passes the request to the resolved route.
 pub(crate) async fn dispatch(routes: Router, mut request: Request, route: ResolvedRoute, uri: Uri) -> Response {
+    let requested = RequestedPath(request.uri().path().to_owned());
+    request.extensions_mut().insert(requested);
     *request.uri_mut() = uri;
     let Ok(mut response) = routes.oneshot(request).await;
     response.extensions_mut().insert(route);

@@ -58,6 +58,21 @@ impl ListingCache {
         Ok(self.view_at(store, request, check, Freshness::Linearizable, f).await?.value)
     }
 
+    /// Returns a realm's listings as of a view of this freshness, if the caller passes `check`. Returns `None` while
+    /// they are being built.
+    ///
+    /// # Errors
+    /// As [`Store::view`].
+    pub async fn snapshot(
+        &self,
+        store: &Store,
+        request: &StoreRequest,
+        check: PermissionCheck<'_>,
+        freshness: Freshness,
+    ) -> Result<Option<RealmLists>, StoreError> {
+        Ok(self.view_at(store, request, check, freshness, |_, lists| Ok(lists.cloned())).await?.value)
+    }
+
     async fn view_at<A: Send>(
         &self,
         store: &Store,

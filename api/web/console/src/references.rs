@@ -11,7 +11,7 @@ use woad_ui::i18n::Lang;
 use crate::picker;
 
 /// The maximum number of referrers listed on a page.
-const MAX_LISTED: usize = 20;
+pub(crate) const MAX_LISTED: usize = 20;
 
 fn format_referrers(lang: Lang, references: &[Reference]) -> String {
     let format_reference = |reference: &Reference| {

@@ -1,12 +1,13 @@
 //! A page request, with the helpers that every page handler needs.
 
 use http::HeaderValue;
-use raft_store_core::{AbortError, Freshness, Read, StoreError, Tx, TxDecision, View};
+use raft_store_core::{AbortError, Freshness, PermissionDenial, Read, StoreError, Tx, TxDecision, View};
 use woad_http::page::{ErrorPage, PageCall, PageErrorKind};
 use woad_http::{Services, UnavailableError, cookie};
 use woad_identity::authentication::csrf;
 use woad_identity::authentication::session::{self, LiveSession, user_view};
 use woad_identity::opaque_token::{OpaqueToken, TokenHash};
+use woad_identity::realms::realm;
 
 use crate::error::PageError;
 use crate::flash::FlashMessage;
@@ -86,9 +87,15 @@ impl PageRequest {
     pub async fn view<A: Send>(
         &self,
         freshness: Freshness,
-        f: impl FnMut(&View<'_>) -> Result<A, AbortError> + Send,
+        mut f: impl FnMut(&View<'_>) -> Result<A, AbortError> + Send,
     ) -> Result<A, PageError> {
-        let result = self.services.store.view(&self.call.context.store_request(), freshness, f).await;
+        let read = |view: &View<'_>| {
+            if freshness != Freshness::Local {
+                self.require_realm(view)?;
+            }
+            f(view)
+        };
+        let result = self.services.store.view(&self.call.context.store_request(), freshness, read).await;
         result.map(|output| output.value).map_err(|error| self.store_error(error))
     }
 
@@ -98,10 +105,21 @@ impl PageRequest {
     /// When the store is unavailable.
     pub async fn transact<A: Send>(
         &self,
-        f: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<A>, AbortError> + Send,
+        mut f: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<A>, AbortError> + Send,
     ) -> Result<A, PageError> {
-        let result = self.services.store.transact(&self.call.context.store_request(), f).await;
+        let run = |tx: &mut Tx<'_>| {
+            self.require_realm(tx)?;
+            f(tx)
+        };
+        let result = self.services.store.transact(&self.call.context.store_request(), run).await;
         result.map(|output| output.value).map_err(|error| self.store_error(error))
+    }
+
+    /// Denies the request if the realm is deleted. The request's host was resolved in this replica's state, which may
+    /// lag behind.
+    fn require_realm(&self, read: &impl Read) -> Result<(), AbortError> {
+        let stored = realm::get(read, &self.call.realm.key)?;
+        stored.map(drop).ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))
     }
 
     /// Returns `N` cryptographically random bytes.

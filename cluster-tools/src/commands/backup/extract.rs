@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use serde_json::{Value, json};
 use woad_admin_api::audit::REALM_EVENTS;
-use woad_admin_api::realm::LIST;
+use woad_admin_api::realm::{LIST, RECOVER};
 
 use super::OperatorContext;
 use super::extract_warnings::collect_warnings;
@@ -75,6 +75,7 @@ pub(crate) async fn run(operator: &OperatorContext, args: ExtractBackupArgs) -> 
         if is_stdout { None } else { Some(private_file::create(&args.out).map_err(|error| to_failure(error.into()))?) };
     let options = CopyOptions { excluded_authors: &args.excluded_authors, ..CopyOptions::default() };
     let extracted = with_restored_copy(&args.source, options, operator, async |copy| {
+        recover_deleted_realms(&copy.operator).await?;
         let realm = resolve_realm(&copy.operator, args.realm.as_deref()).await?;
         let ids =
             array_field(&copy.report, "deleted_people").iter().filter_map(Value::as_str).map(str::to_owned).collect();
@@ -143,6 +144,17 @@ async fn is_deleted(
     let ExtractTarget::User(name) = args.selection() else { return false };
     let call = ApiCall::new(&woad_admin_api::user::SHOW, &[realm, &crate::admin::format_reference(name)]);
     operator.call(call).await.is_ok_and(|user| deleted.contains(&format_cell(&user, "id")))
+}
+
+/// Recovers the deleted realms in the temporary copy, so that their users and groups can be extracted too.
+async fn recover_deleted_realms(copy: &OperatorContext) -> Result<(), CliError> {
+    let response = copy.call(ApiCall::new(&LIST, &[])).await?;
+    for realm in array_field(&response, "deleted") {
+        if realm.get("purging") == Some(&Value::Bool(false)) {
+            copy.call(ApiCall::new(&RECOVER, &[&format_cell(realm, "id")])).await?;
+        }
+    }
+    Ok(())
 }
 
 async fn resolve_realm(operator: &OperatorContext, requested: Option<&str>) -> Result<String, CliError> {

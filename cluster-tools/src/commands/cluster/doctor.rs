@@ -78,6 +78,9 @@ pub(in crate::commands) fn collect_findings(status: &Value, now_ms: u64) -> Vec<
     }
     out.extend(check_held_end_times(status));
     out.extend(check_reverted_restrictions(status));
+    out.extend(array_field(status, "overdue_purges").iter().filter_map(Value::as_str).map(|realm| {
+        format!("the deleted realm {realm} should have been purged hours ago: look for its ID in the leader's log")
+    }));
     out.extend(array_field(status, "without_certificates").iter().map(|entry| {
         let [realm, port, remedy] = ["realm", "port", "remedy"].map(|name| format_cell(entry, name));
         format!(

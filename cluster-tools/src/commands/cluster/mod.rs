@@ -1,6 +1,7 @@
 //! `woadctl cluster`: manages the cluster, its members and its keys.
 
 mod bundle;
+mod compact;
 pub(super) mod doctor;
 pub(super) mod recover;
 mod rejoin;
@@ -79,6 +80,8 @@ pub(crate) enum ClusterCommand {
     Transfer(TransferLeadershipArgs),
     /// Compare the entire state of all replicas. Exits with code 1 unless they are all equal.
     Verify(verify::VerifyReplicasArgs),
+    /// Remove deleted data from the disks of all nodes, one node at a time. Exits with code 1 if it may remain on any.
+    Compact(compact::CompactClusterArgs),
 }
 
 #[derive(Args)]
@@ -130,6 +133,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: ClusterCommand) -> 
                 .await
         }
         ClusterCommand::Verify(args) => verify::run(operator, args).await,
+        ClusterCommand::Compact(args) => compact::run(operator, &args).await,
     }
 }
 

@@ -49,6 +49,9 @@ impl DeliveryAttempt<'_> {
         let confirmed = self
             .dispatcher
             .throttled(self.ctx.read_and_permit_send(|view| {
+                if outbox::is_realm_deleted(view, &self.key.0)? {
+                    return Ok((None, None));
+                }
                 // Since the message was selected, an earlier attempt may have completed or deferred it.
                 let entry =
                     outbox::load_entry(view, self.key, &caller)?.filter(|entry| entry.message.row.is_due(view.now()));

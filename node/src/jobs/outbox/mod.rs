@@ -17,6 +17,7 @@ use raft_store_core::{Freshness, StoreError};
 use tokio::time::timeout;
 use woad_identity::events::outbox::{self, DueMessages, LimitChange, MessageKey, MessageKind, Priority};
 
+use super::store_errors::is_store_failure;
 use super::{Job, JobContext};
 use rotation::QueueRotation;
 
@@ -56,32 +57,43 @@ impl Job for OutboxJob {
 
 impl OutboxJob {
     async fn dispatch_due(&mut self, ctx: &JobContext) -> Result<(), StoreError> {
-        let sender = ctx.dispatcher.sender(ctx.node);
-        let request = ctx.request();
+        let DueMessages { due, expired, unreadable_realms } = ctx.read(outbox::list_due).await?;
+        self.rotation.offer(due, |message| ctx.dispatcher.try_start(ctx, message));
+        for key in expired {
+            let result = ctx.store().transact(&ctx.request(), |tx| outbox::mark_expired(tx, &key)).await;
+            if skip_item_error(ctx, result)?.is_some() {
+                ctx.record_success();
+            }
+        }
         // Rate-limited, because this function runs after every attempt, and finding interrupted attempts reads all that
         // are in progress.
-        let should_resolve = self.last_resolved.is_none_or(|last| last.elapsed() >= Self::INTERVAL);
-        if should_resolve {
+        if self.last_resolved.is_none_or(|last| last.elapsed() >= Self::INTERVAL) {
             self.last_resolved = Some(Instant::now());
+            for realm in unreadable_realms {
+                tracing::warn!(%realm, "the queued messages of a realm could not be read; will retry");
+                ctx.record_failure();
+            }
+            let sender = ctx.dispatcher.sender(ctx.node);
+            let result = ctx.read(|view| outbox::list_interrupted(view, &sender)).await;
+            let interrupted = skip_item_error(ctx, result)?.unwrap_or_default();
+            resolve_interrupted(ctx, &interrupted).await?;
         }
-        let result = ctx.store().view(&request, Freshness::Local, |view| {
-            Ok((
-                outbox::list_due(view)?,
-                if should_resolve { outbox::list_interrupted(view, &sender)? } else { Vec::new() },
-            ))
-        });
-        let (DueMessages { due, expired }, interrupted) = result.await?.value;
-        resolve_interrupted(ctx, &interrupted).await?;
-        for key in expired {
-            ctx.store().transact(&ctx.request(), |tx| outbox::mark_expired(tx, &key)).await?;
-            ctx.record_success();
-        }
-        self.rotation.offer(due, |message| ctx.dispatcher.try_start(ctx, message));
         if self.last_counted.is_none_or(|counted| counted.elapsed() >= COUNT_INTERVAL) {
             self.last_counted = Some(Instant::now());
             update_counts(ctx).await?;
         }
         Ok(())
+    }
+}
+
+/// Counts an error that concerns only one message or queue, and returns `None` for it, so that the others continue.
+fn skip_item_error<A>(ctx: &JobContext, result: Result<A, StoreError>) -> Result<Option<A>, StoreError> {
+    match result {
+        Err(error) if !is_store_failure(&error) => {
+            ctx.record_failure();
+            Ok(None)
+        }
+        other => other.map(Some),
     }
 }
 
@@ -95,7 +107,10 @@ async fn update_counts(ctx: &JobContext) -> Result<(), StoreError> {
     ctx.metrics.outbox.set_counts(&counted, email_stuck);
     ctx.store().transact(&ctx.request(), |tx| outbox::renew_shared_limit(tx, &counted)).await?;
     for change in changes {
-        ctx.store().transact(&ctx.request(), |tx| outbox::apply_limit_change(tx, &change)).await?;
+        let result = ctx.store().transact(&ctx.request(), |tx| outbox::apply_limit_change(tx, &change)).await;
+        if skip_item_error(ctx, result)?.is_none() {
+            continue;
+        }
         let LimitChange { queue, rejected_priority: rejects } = change;
         // Reminders reach their budget in normal operation, and logouts have none.
         if let Some(rejects) = rejects.filter(|rejects| queue.kind == MessageKind::Mail && *rejects < Priority::Bulk) {
@@ -114,8 +129,10 @@ async fn update_counts(ctx: &JobContext) -> Result<(), StoreError> {
 async fn resolve_interrupted(ctx: &JobContext, interrupted: &[MessageKey]) -> Result<(), StoreError> {
     let sender = ctx.dispatcher.sender(ctx.node);
     for key in interrupted {
-        ctx.store().transact(&ctx.request(), |tx| outbox::resolve_interrupted(tx, key, &sender)).await?;
-        ctx.record_success();
+        let result = ctx.store().transact(&ctx.request(), |tx| outbox::resolve_interrupted(tx, key, &sender)).await;
+        if skip_item_error(ctx, result)?.is_some() {
+            ctx.record_success();
+        }
     }
     if !interrupted.is_empty() {
         tracing::warn!(

@@ -8,12 +8,13 @@ mod send;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use raft_store_core::{Freshness, Read as _};
+use raft_store_core::{Read as _, StoreError};
 use tokio_util::task::AbortOnDropHandle;
 use woad_events::{DeliveryTarget, SubscriptionKey, SubscriptionKind};
 use woad_http::WorkPacer;
+use woad_identity::RealmId;
 
-use super::{Job, JobContext};
+use super::{JobContext, RealmJob};
 use crate::leadership::FenceError;
 use outbound_scim::ReconciliationState;
 
@@ -30,18 +31,15 @@ enum SubscriptionState {
 #[derive(Default)]
 pub(super) struct SubscriptionJob(BTreeMap<SubscriptionKey, SubscriptionState>);
 
-impl Job for SubscriptionJob {
+impl RealmJob for SubscriptionJob {
     const NAME: &'static str = "receivers";
     const INTERVAL: Duration = Duration::from_millis(500);
 
-    async fn run_round(&mut self, ctx: &JobContext) {
-        let Ok(due_subscriptions) = ctx.store().view(&ctx.request(), Freshness::Local, woad_events::list_due).await
-        else {
-            return ctx.record_failure();
-        };
+    async fn run_round(&mut self, ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
+        let due_subscriptions = ctx.read(|view| woad_events::list_due(view, realm)).await?;
         // Dropping the entries that remain here aborts the tasks of deleted subscriptions.
         let mut previous = std::mem::take(&mut self.0);
-        for (key, kind, has_pending) in due_subscriptions.value {
+        for (key, kind, has_pending) in due_subscriptions {
             let reconciliation = match previous.remove(&key) {
                 Some(SubscriptionState::Sending(task)) if !task.is_finished() => {
                     self.0.insert(key, SubscriptionState::Sending(task));
@@ -62,6 +60,7 @@ impl Job for SubscriptionJob {
             };
             self.0.insert(key, state);
         }
+        Ok(())
     }
 }
 

@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use crate::ids::{Revision, TableId};
-use crate::kv::{Keyspace, KvError, KvPair, ReadKv};
+use crate::kv::{Keyspace, KvError, KvPair, ReadKv, RevisionIndex};
 use crate::wire;
 
 /// Reads of the state by views and transactions, including reads of the last applied log position. Reads made while
@@ -39,11 +39,16 @@ impl EntrySize {
 pub(super) struct ReadCounters {
     keys: AtomicU64,
     ranges: AtomicU64,
+    range_pairs: AtomicU64,
 }
 
 impl ReadCounters {
     pub(super) fn reads(&self) -> ReadCounts {
         ReadCounts { keys: self.keys.load(Ordering::Relaxed), ranges: self.ranges.load(Ordering::Relaxed) }
+    }
+
+    pub(super) fn pairs(&self) -> u64 {
+        self.keys.load(Ordering::Relaxed) + self.range_pairs.load(Ordering::Relaxed)
     }
 }
 
@@ -61,10 +66,16 @@ impl<K: ReadKv> ReadKv for CountingKv<'_, K> {
 
     fn range(&self, space: Keyspace, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<KvPair>, KvError> {
         self.counters.ranges.fetch_add(1, Ordering::Relaxed);
-        self.kv.range(space, from, to, limit)
+        let pairs = self.kv.range(space, from, to, limit)?;
+        self.counters.range_pairs.fetch_add(pairs.len() as u64, Ordering::Relaxed);
+        Ok(pairs)
     }
 
     fn changed_keys(&self, table: TableId, since: Revision) -> Option<Vec<Box<[u8]>>> {
         self.kv.changed_keys(table, since)
+    }
+
+    fn revision_index(&self) -> Option<&dyn RevisionIndex> {
+        self.kv.revision_index()
     }
 }

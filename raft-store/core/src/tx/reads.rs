@@ -11,7 +11,7 @@ use crate::layout;
 use crate::read::{AbortError, Read};
 use crate::seal::SealedValue;
 use crate::table::{Marker, RecordSet, StoredRecord, Table, UniqueIndex, is_index_declared};
-use crate::view::View;
+use crate::view::{View, load_first};
 
 impl Read for Tx<'_> {
     fn unguarded(&self) -> &View<'_> {
@@ -44,24 +44,17 @@ impl Read for Tx<'_> {
         holder.map_or(Ok(None), |record_key| self.get::<U::Table>(&<U::Table as Table>::Key::from_bytes(&record_key)?))
     }
 
-    fn all<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<Vec<StoredRecord<S::Table>>, AbortError> {
+    fn first<S: RecordSet>(
+        &self,
+        set_prefix: &S::Prefix,
+        limit: usize,
+    ) -> Result<Vec<StoredRecord<S::Table>>, AbortError> {
         let encoded_prefix = set_prefix.to_bytes();
-        let mut out = Vec::new();
-        for encoded_key in self.guarded_member_keys::<S>(&encoded_prefix)? {
-            let physical = layout::row_key(<S::Table as Table>::ID, &encoded_key);
-            let key = <S::Table as Table>::Key::from_bytes(&encoded_key)?;
-            if let Some(pending) = self.rows.get(&physical) {
-                out.extend(self.read_own_write::<S::Table>(pending, &key)?);
-                continue;
-            }
-            let Some(raw) = self.view.get_raw(&physical)? else {
-                return Err(AbortError::corrupt("index without record"));
-            };
-            self.guard_time(&raw);
-            if raw.is_live(self.view.now()) {
-                out.push(raw.decode(key)?);
-            }
-        }
+        let out = load_first(
+            limit,
+            |count| self.guarded_member_keys::<S>(&encoded_prefix, count),
+            |key| self.load_member::<S::Table>(key),
+        )?;
         debug_assert!(
             out.iter().all(|record| S::prefixes(&record.key, &record.row)
                 .iter()
@@ -73,7 +66,7 @@ impl Read for Tx<'_> {
     }
 
     fn count_bound<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<usize, AbortError> {
-        Ok(self.guarded_member_keys::<S>(&set_prefix.to_bytes())?.len())
+        Ok(self.guarded_member_keys::<S>(&set_prefix.to_bytes(), usize::MAX)?.keys.len())
     }
 
     fn epoch<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<Option<Revision>, AbortError> {

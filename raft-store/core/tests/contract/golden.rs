@@ -86,12 +86,15 @@ fn entries() {
             mutation::Kind::AuditPrune(_) => "mutation.audit_prune",
             mutation::Kind::AuditErase(_) => "mutation.audit_erase",
             mutation::Kind::Forget(_) => "mutation.forget",
+            mutation::Kind::AuditRemove(_) => "mutation.audit_remove",
         };
         assert_golden(name, &change.encode_to_vec());
     }
     // Added after the entry above, whose bytes must not change.
     let forget = Mutation { kind: Some(mutation::Kind::Forget(vec![3, 0, 7])) };
     assert_golden("mutation.forget", &forget.encode_to_vec());
+    let remove = Mutation { kind: Some(mutation::Kind::AuditRemove("r".to_owned())) };
+    assert_golden("mutation.audit_remove", &remove.encode_to_vec());
     let bytes = entry.encode_to_vec();
     assert_golden("entry", &bytes);
     assert_eq!(TxEntry::decode(bytes.as_slice()).unwrap(), entry);

@@ -190,3 +190,34 @@ fn a_sealed_value_opens_for_its_record_only() {
     assert_eq!(PlainSealer.open(b"one", &sealed).unwrap().as_slice(), b"secret");
     assert!(PlainSealer.open(b"two", &sealed).is_err());
 }
+
+#[test]
+fn first_records_of_a_set_skip_expired_and_deleted_ones_and_include_new_ones() {
+    let mut replica = Replica::new();
+    replica.commit(1, 1_000, |tx| {
+        for number in (0..60).step_by(2) {
+            let expires_ms = (number < 20).then_some(1_500);
+            tx.insert::<Accounts>(key(number), Account { expires_ms, ..account(&number.to_string()) })?.unwrap();
+        }
+        Ok(())
+    });
+    replica.commit(2, 2_000, |tx| {
+        assert!(tx.delete::<Accounts>(&key(22))?);
+        for number in [21, 57, 99] {
+            tx.insert::<Accounts>(key(number), account(&number.to_string()))?.unwrap();
+        }
+        let numbers = |records: Vec<raft_store_core::StoredRecord<Accounts>>| -> Vec<u8> {
+            records.into_iter().map(|record| record.key.1).collect()
+        };
+        let (realm, group) = ((REALM.to_owned(),), (REALM.to_owned(), 0));
+        let all = numbers(tx.all::<InRealm>(&realm)?);
+        assert_eq!((&all[..3], all.len()), (&[20, 21, 24][..], 22));
+        for limit in 0..25 {
+            let expected = &all[..limit.min(all.len())];
+            assert_eq!(numbers(tx.first::<InRealm>(&realm, limit)?), expected);
+            assert_eq!(numbers(tx.first::<InGroup>(&group, limit)?), expected);
+        }
+        assert_eq!(numbers(tx.unguarded().first::<InGroup>(&group, 3)?), [20, 22, 24]);
+        Ok(())
+    });
+}

@@ -1,15 +1,33 @@
 //! The realm's settings and its acceptable use policy.
 
+use raft_store_core::TxDecision;
 use serde_json::{Value, json};
 use woad_identity::lifecycle::aup::{self, AupPatch, SignatureRenewal};
-use woad_identity::realms::realm::{self, RealmPatch};
+use woad_identity::realms::realm::{self, Issuer, IssuerChange, RealmPatch};
 
 use super::Performer::{Administrator, Operator};
 use super::{Call, Operation};
 use crate::outcome::StepResult;
 use crate::world::World;
 
+const OTHER_ISSUER: &str = "https://moved.example.org/";
+
 pub(super) const OPERATIONS: &[Operation] = &[
+    Operation::new("delete and recover the realm", Operator, 1, |world, call| {
+        world.change(|tx, realm| match realm::delete(tx, &realm.key, 3_600, &call.caller)? {
+            TxDecision::Commit(_) => realm::recover(tx, &realm.key, &call.caller),
+            rejection @ TxDecision::NoWrite(_) => Ok(rejection),
+        })
+    }),
+    Operation::new("change the issuer and change it back", Operator, 1, |world, call| {
+        let mut original = String::new();
+        world.change(|tx, realm| {
+            original.clone_from(&realm.row.issuer);
+            realm::set_issuer(tx, &realm.key, &issuer_change(OTHER_ISSUER), &call.caller)
+        })?;
+        world.change(|tx, realm| realm::set_issuer(tx, &realm.key, &issuer_change(&original), &call.caller))?;
+        world.change(|tx, realm| realm::retire_issuer(tx, &realm.key, OTHER_ISSUER, &call.caller))
+    }),
     Operation::new("require MFA for <nobody|administrators|roles|everybody>", Administrator, 4, |world, call| {
         set(world, call, "second_factor_for", call.word(0))
     }),
@@ -64,6 +82,10 @@ pub(super) const OPERATIONS: &[Operation] = &[
         world.change(|tx, realm| aup::remove(tx, &realm.key, &call.caller))
     }),
 ];
+
+fn issuer_change(url: &str) -> IssuerChange {
+    IssuerChange { issuer: Issuer::parse(url).unwrap(), accept_seconds: None }
+}
 
 pub(super) fn set(world: &mut World, call: &Call<'_>, name: &str, value: impl Into<Value>) -> StepResult {
     let patch = RealmPatch {

@@ -54,10 +54,11 @@ impl World {
     }
 
     fn purge_deleted_objects(&mut self) -> StepResult {
-        for (realm, id) in self.read(user::list_being_deleted) {
+        let realm = vo();
+        for id in self.read(|view| user::list_being_deleted(view, &realm)) {
             while self.commit(|tx, _| user::purge_step(tx, &realm, id))? == PurgeProgress::More {}
         }
-        for (realm, id) in self.read(|view| group::list_being_removed(view, 100)) {
+        for id in self.read(|view| group::list_being_removed(view, &realm)) {
             while self.commit(|tx, _| group::purge_step(tx, &realm, id))? == PurgeProgress::More {}
         }
         let mut cursor = Some(SweepCursor::default());
@@ -82,12 +83,12 @@ impl World {
                 attempt(self.change(|tx, realm| account_expiry::apply_action(tx, realm, &action, random, &JOB)))?;
             }
         }
-        let unused = self.read(registration::list_expired);
+        let unused = self.read(|view| registration::list_expired(view, &vo(), 10));
         self.commit(|tx, _| registration::expire(tx, &unused, &JOB)).map(drop)
     }
 
     pub(crate) fn advance_reviews(&mut self) -> StepResult {
-        for key in self.read(review::find_due).due {
+        for key in self.read(|view| review::find_due(view, &vo())).due {
             let mut progress = None;
             while let Some(next) = self.commit(|tx, _| review::run_step(tx, &key, progress.as_ref(), &JOB))? {
                 progress = Some(next);

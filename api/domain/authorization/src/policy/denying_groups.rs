@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use cedar_policy::{Effect, PolicySet};
 use raft_store_core::{AbortError, Read as _, Table as _, View};
 use serde_json::Value;
-use woad_identity::clients::cedar_policies::{POLICY_EXTENSION, PolicySets};
+use woad_identity::clients::cedar_policies::{FileBindings, PolicySets};
 use woad_identity::users::admin_role::RoleHolder;
 use woad_identity::users::app_role::CatalogueCache;
 use woad_identity::{GroupId, RealmId, RecordKey, UserId, unchecked};
@@ -67,6 +67,14 @@ fn find_denying_entities(text: &str) -> Option<BTreeSet<EntityName>> {
     Some(denying)
 }
 
+/// Returns whether a file refers to one of these entities. A group's name in the file may be outdated if it is bound.
+fn refers_to_any(bindings: &FileBindings, entities: &[(EntityName, GroupId)]) -> bool {
+    entities.iter().any(|((kind, name), group)| match kind.as_str() {
+        "Role" => bindings.roles.contains(name),
+        _ => bindings.groups.contains_key(name) || bindings.groups.values().any(|id| id.as_slice() == group.0),
+    })
+}
+
 /// A user's groups, and the policy files that may refer to them or to their roles.
 #[derive(Debug, Default)]
 pub struct MembershipPolicies {
@@ -76,7 +84,8 @@ pub struct MembershipPolicies {
 }
 
 impl MembershipPolicies {
-    /// Loads a user's groups and the policy files, including memberships and roles that start later.
+    /// Loads a user's groups and the policy files that refer to them or to their roles, including memberships and
+    /// roles that start later.
     pub fn load(view: &View<'_>, realm: &RealmId, user: UserId) -> Result<Self, AbortError> {
         let groups = unchecked::group::list_memberships(view, realm, user)?.iter().map(RecordKey::group_id).collect();
         let mut denying_groups = Self { groups, files: Vec::new() };
@@ -100,10 +109,9 @@ impl MembershipPolicies {
             let own_roles = roles.iter().filter(|(role, _)| role.application() == set.key.1.as_str());
             let own_roles = own_roles.map(|(role, group)| (("Role".to_owned(), role.name().to_owned()), *group));
             let entities: Vec<_> = names.iter().cloned().chain(own_roles).collect();
-            let files =
-                PolicySetFiles::load_version(view, realm, &set.key.1, set.row.version)?.unwrap_or_default().files;
-            let policies = files.into_iter().filter(|(name, _)| name.ends_with(POLICY_EXTENSION));
-            denying_groups.files.extend(policies.map(|(_, text)| (text, entities.clone())));
+            let is_relevant = |bindings: &FileBindings| refers_to_any(bindings, &entities);
+            let texts = PolicySetFiles::load_relevant_policies(view, realm, &set.key.1, set.row.version, is_relevant)?;
+            denying_groups.files.extend(texts.into_iter().map(|text| (text, entities.clone())));
         }
         Ok(denying_groups)
     }

@@ -86,7 +86,8 @@ fn is_valid_file_name(name: &str) -> bool {
 }
 
 impl PolicySetFiles {
-    pub(super) fn load_version(
+    /// Loads a version without the text of its files.
+    fn load_bindings(
         read: &impl Read,
         realm: &RealmId,
         client: &ClientId,
@@ -96,8 +97,16 @@ impl PolicySetFiles {
             return Ok(None);
         };
         let bindings = cedar_policies::load_bindings(read, &stored_version)?;
-        let mut policy_files =
-            Self { version, files: BTreeMap::new(), file_versions: stored_version.row.files, bindings };
+        Ok(Some(Self { version, files: BTreeMap::new(), file_versions: stored_version.row.files, bindings }))
+    }
+
+    pub(super) fn load_version(
+        read: &impl Read,
+        realm: &RealmId,
+        client: &ClientId,
+        version: u64,
+    ) -> Result<Option<Self>, AbortError> {
+        let Some(mut policy_files) = Self::load_bindings(read, realm, client, version)? else { return Ok(None) };
         for name in policy_files.file_versions.keys() {
             let text = policy_files
                 .render(read, realm, client, name)?
@@ -105,6 +114,25 @@ impl PolicySetFiles {
             policy_files.files.insert(name.clone(), text);
         }
         Ok(Some(policy_files))
+    }
+
+    /// Reads the text of those policy files of a version whose bindings are relevant, without reading the others.
+    pub(super) fn load_relevant_policies(
+        read: &impl Read,
+        realm: &RealmId,
+        client: &ClientId,
+        version: u64,
+        is_relevant: impl Fn(&FileBindings) -> bool,
+    ) -> Result<Vec<String>, AbortError> {
+        let Some(policy_files) = Self::load_bindings(read, realm, client, version)? else { return Ok(Vec::new()) };
+        let mut texts = Vec::new();
+        for (name, bindings) in &policy_files.bindings {
+            if name.ends_with(POLICY_EXTENSION) && is_relevant(bindings) {
+                let text = policy_files.render(read, realm, client, name)?;
+                texts.push(text.ok_or_else(|| AbortError::corrupt("file of a policy set"))?);
+            }
+        }
+        Ok(texts)
     }
 
     /// Reads the stored text of a file, with the current names of its groups.

@@ -4,6 +4,7 @@ use proptest::prelude::*;
 use serde_json::{Value, json};
 use woad_identity::realms::realm;
 use woad_identity::users::admin_role::RoleHolder::User;
+use woad_identity::users::group::{self, GroupPatch};
 use woad_identity::users::user::{self, Attribute, Provenance};
 use woad_identity::{Caller, ClientId, UserId, unchecked};
 
@@ -255,4 +256,25 @@ fn a_group_restricts_its_members_if_leaving_it_could_turn_a_denial_into_a_permit
         let policies = fixture.memory_store.with_view(|view| MembershipPolicies::load(view, &vo(), MIRA)).unwrap();
         assert_eq!(policies.groups_free_of_denials().contains(&guests), is_free, "{policy}");
     }
+}
+
+#[test]
+fn only_the_files_that_refer_to_a_users_groups_are_read_even_after_a_rename() {
+    let measure = |other_count: usize| {
+        let fixture = Fixture::new();
+        let guests = fixture.create_group(1, "guests", None);
+        fixture.join(MIRA, guests);
+        let names: Vec<String> = (0..other_count).map(|number| format!("other{number}.cedar")).collect();
+        let mut files: Vec<(&str, &str)> = names.iter().map(|name| (name.as_str(), PERMIT_ALL)).collect();
+        files.push(("wiki.cedarschema", SCHEMA));
+        files.push(("wiki.cedar", r#"forbid (principal in Group::"guests", action, resource);"#));
+        fixture.apply_change(&build_change(&files), &root()).unwrap();
+        let patch = GroupPatch { name: Some("visitors".to_owned()), ..GroupPatch::default() };
+        fixture.run_operation(|tx| group::update(tx, &vo(), guests, &patch, None, &root()));
+        let before = fixture.memory_store.pairs_read();
+        let policies = fixture.memory_store.with_view(|view| MembershipPolicies::load(view, &vo(), MIRA)).unwrap();
+        assert!(!policies.groups_free_of_denials().contains(&guests));
+        fixture.memory_store.pairs_read() - before
+    };
+    assert_eq!(measure(1), measure(5));
 }

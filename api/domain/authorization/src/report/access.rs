@@ -2,6 +2,7 @@
 //! or about an access.
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, View};
+use woad_identity::listing::RealmLists;
 use woad_identity::realms::realm::Realms;
 use woad_identity::tokens::scope::ScopeList;
 use woad_identity::tokens::token;
@@ -17,13 +18,15 @@ use super::table::{ReportColumns, ReportRow, ReportStep, scan_listed_users, scan
 use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;
 
-/// Builds one user's rows. `access_groups` are those of the client that the report is about, if any.
+/// Builds one user's rows. `access_groups` are those of the client that the report is about, if any, and `scopes` are
+/// the scopes to check.
 fn build_rows(
     view: &View<'_>,
     realm: &StoredRecord<Realms>,
     user: StoredRecord<Users>,
     filter: &AccessFilter,
     access_groups: &[GroupId],
+    scopes: &ScopeList,
 ) -> Result<Vec<ReportRow>, AbortError> {
     let id = user.id();
     let mut entries = Vec::new();
@@ -48,25 +51,20 @@ fn build_rows(
             });
         }
     }
-    let scopes: ScopeList = match filter {
-        AccessFilter::User(_) => {
-            for assignment in unchecked::role::list_for_user(view, &realm.key, &user)? {
-                let role = group_name(assignment.role.group())?
-                    .map_or_else(|| assignment.role.name().to_owned(), |group| format!("manager:{group}"));
-                entries.push(AccessEntry {
-                    via_group: group_name(assignment.via_group)?,
-                    ..AccessEntry::direct("woad-role", role, assignment.expires_ms)
-                });
-            }
-            token::list_scopes_in_use(view, realm)?.into_iter().collect()
+    if matches!(filter, AccessFilter::User(_)) {
+        for assignment in unchecked::role::list_for_user(view, &realm.key, &user)? {
+            let role = group_name(assignment.role.group())?
+                .map_or_else(|| assignment.role.name().to_owned(), |group| format!("manager:{group}"));
+            entries.push(AccessEntry {
+                via_group: group_name(assignment.via_group)?,
+                ..AccessEntry::direct("woad-role", role, assignment.expires_ms)
+            });
         }
-        AccessFilter::Scope(scope) => [scope.clone()].into_iter().collect(),
-        _ => ScopeList::default(),
-    };
+    }
     let user_name = user.row.user_name.clone();
     let active = unchecked::user::can_act(view, &user)?;
     if !scopes.is_empty() {
-        for (scope, policy_decision) in token::list_permitted_scopes(view, realm, user, &scopes)? {
+        for (scope, policy_decision) in token::list_permitted_scopes(view, realm, user, scopes)? {
             entries.push(AccessEntry {
                 via_role_or_policy: Some(format!("policy {}", policy_decision.policy)),
                 ..AccessEntry::direct("scope", scope.to_string(), 0)
@@ -80,6 +78,7 @@ pub(super) fn start(
     view: &View<'_>,
     realm: &RealmId,
     parameters: &ReportParameters,
+    lists: Option<&RealmLists>,
 ) -> AuthorizationResult<(ReportColumns, ReportStep)> {
     let at_ms: Option<u64> = parameters.number("at_ms")?;
     let filter = AccessFilter::parse(view, realm, parameters, at_ms.is_some())?;
@@ -95,10 +94,15 @@ pub(super) fn start(
         AccessFilter::Application(id) => find::client(view, realm, id)?.row.access_group_ids().collect(),
         _ => Vec::new(),
     };
+    let scopes: ScopeList = match &filter {
+        AccessFilter::User(_) => token::list_scopes_in_use(view, realm, lists)?.into_iter().collect(),
+        AccessFilter::Scope(scope) => [scope.clone()].into_iter().collect(),
+        _ => ScopeList::default(),
+    };
     let candidates = HolderCandidates::find(view, realm, &filter, &access_groups)?;
     let step_filter = filter.clone();
     let to_rows = move |view: &View<'_>, realm: &StoredRecord<Realms>, user| {
-        build_rows(view, realm, user, &step_filter, &access_groups)
+        build_rows(view, realm, user, &step_filter, &access_groups, &scopes)
     };
     let step = match filter {
         AccessFilter::User(id) => scan_listed_users(

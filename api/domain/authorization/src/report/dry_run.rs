@@ -1,18 +1,20 @@
-//! Reports which users would gain or lose access through a policy change. Every user who is not blocked is evaluated,
-//! and nothing is written.
+//! Reports which users would gain or lose access through a policy change. Blocked users are not evaluated, and nothing
+//! is written.
 
-use raft_store_core::{AbortError, View};
+use std::collections::BTreeSet;
+
+use raft_store_core::{AbortError, StoredRecord, View};
 use serde_json::Value;
 use woad_identity::access::Permission;
-use woad_identity::realms::realm;
+use woad_identity::listing::RealmLists;
 use woad_identity::tokens::scope::Scope;
-use woad_identity::tokens::scope_policy::{PolicyFields, PolicyId, ScopePolicyDraft};
+use woad_identity::tokens::scope_policy::{PolicyFields, PolicyId, ScopePolicyDraft, UserSelector};
 use woad_identity::tokens::token::ScopePolicySimulation;
 use woad_identity::transaction_step::OperationError;
 use woad_identity::users::user::Users;
-use woad_identity::{Caller, RealmId, unchecked};
+use woad_identity::{Caller, RealmId, UserId, unchecked};
 
-use super::table::{ReportColumns, ReportRow, RunningReport, scan_users, user_cells};
+use super::table::{ReportColumns, ReportRow, RunningReport, scan_listed_users, scan_users, user_cells};
 use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::policy::{EvaluationRequest, PolicyEngine, PolicySubject, ReferencedUsers, ValidatedPolicyChange};
 
@@ -20,7 +22,7 @@ const COLUMNS: ReportColumns = &["user_id", "user_name", "gains", "loses"];
 /// Maximum number of requests to evaluate for each user.
 const MAX_REQUESTS: usize = 100;
 
-fn build_row(user: &raft_store_core::StoredRecord<Users>, changes: [Vec<String>; 2]) -> Vec<ReportRow> {
+fn build_row(user: &StoredRecord<Users>, changes: [Vec<String>; 2]) -> Vec<ReportRow> {
     if changes.iter().all(Vec::is_empty) {
         Vec::new()
     } else {
@@ -28,29 +30,53 @@ fn build_row(user: &raft_store_core::StoredRecord<Users>, changes: [Vec<String>;
     }
 }
 
-/// Simulates a scope policy change: adding `new`, replacing `old` with `new`, or deleting `old`.
+/// Lists the next `limit` users after an ID whom any of the selectors may match.
+fn list_selected_users(
+    view: &View<'_>,
+    realm: &RealmId,
+    selectors: &[UserSelector],
+    after: Option<UserId>,
+    limit: usize,
+) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+    let mut ids = BTreeSet::new();
+    for selector in selectors {
+        match *selector {
+            UserSelector::AllUsers => return unchecked::user::list(view, realm, after, limit),
+            UserSelector::Account(id) => ids.extend((Some(id) > after).then_some(id)),
+            UserSelector::Group(group) => {
+                let members = unchecked::group::list_members(view, realm, group, after, limit)?;
+                ids.extend(members.iter().map(|membership| membership.key.1));
+            }
+        }
+    }
+    ids.into_iter().filter_map(|id| unchecked::user::get(view, realm, id).transpose()).take(limit).collect()
+}
+
+/// Simulates a scope policy change: adding `new`, replacing `old` with `new`, or deleting `old`. Without `lists`, every
+/// client is read.
 pub fn simulate_scope_policy(
     view: &View<'_>,
     realm: &RealmId,
     old: Option<PolicyId>,
     new: Option<&PolicyFields>,
     after: Option<&str>,
+    lists: Option<&RealmLists>,
     caller: &Caller,
 ) -> AuthorizationResult<RunningReport> {
     let draft = ScopePolicyDraft::new(view, realm, old, new, caller)?
         .map_err(|error| OperationError::Rejected(error.into()))?;
-    let simulation = ScopePolicySimulation::new(
-        view,
-        &realm::get(view, realm)?.ok_or_else(|| AbortError::corrupt("realm"))?,
-        draft,
-    )?;
-    let step = scan_users(move |view, realm, user| {
-        if !unchecked::user::can_act(view, &user)? {
-            return Ok(Vec::new());
-        }
-        let changes = simulation.simulate(view, realm, user.clone())?;
-        Ok(build_row(&user, changes.map(|scopes| scopes.iter().map(Scope::to_string).collect())))
-    });
+    let selectors = draft.selectors()?;
+    let simulation = ScopePolicySimulation::new(view, realm, draft, lists)?;
+    let step = scan_listed_users(
+        move |view, realm, after, limit| list_selected_users(view, realm, &selectors, after, limit),
+        move |view, realm, user| {
+            if !unchecked::user::can_act(view, &user)? {
+                return Ok(Vec::new());
+            }
+            let changes = simulation.simulate(view, realm, user.clone())?;
+            Ok(build_row(&user, changes.map(|scopes| scopes.iter().map(Scope::to_string).collect())))
+        },
+    );
     Ok(RunningReport::new(realm, caller, Permission::ReadRealm, COLUMNS, step, after))
 }
 

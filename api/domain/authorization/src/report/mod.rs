@@ -29,6 +29,7 @@ use woad_identity::{Caller, RealmId};
 
 pub use dry_run::{PolicySimulation, simulate_scope_policy};
 pub use parameters::ReportParameters;
+pub use role_holders::HolderCandidates;
 pub use security_findings::WEAKNESSES;
 pub use table::{ReportTable, RunningReport};
 
@@ -63,8 +64,11 @@ pub fn start(
 
 /// Returns whether [`start_with_lists`] makes this report faster.
 #[must_use]
-pub fn uses_lists(name: &str) -> bool {
-    matches!(name, "unused-accounts" | "unused-clients" | "weak")
+pub fn uses_lists(name: &str, parameters: &ReportParameters) -> bool {
+    match name {
+        "access" => parameters.get("user").is_some() && parameters.get("at_ms").is_none(),
+        _ => matches!(name, "unused-accounts" | "unused-clients" | "weak"),
+    }
 }
 
 /// Like [`start`], but skips the users and clients that the realm's in-memory lists rule out.
@@ -89,7 +93,7 @@ pub fn start_with_lists(
     find::authorize(view, realm, caller, permission)?;
     parameters.reject_unknown(parameter_names)?;
     let (columns, step) = match name {
-        "access" => access::start(view, realm, parameters)?,
+        "access" => access::start(view, realm, parameters, lists)?,
         "assignments" => role_assignments::start(view, realm, parameters)?,
         "usage" => usage::start_daily_usage(view, parameters)?,
         "tokens" => usage::start_tokens(view, parameters)?,

@@ -1,11 +1,10 @@
 //! The report on the assignments of application roles.
 
-use raft_store_core::{Key as _, View};
+use raft_store_core::{Key as _, View, backfill};
 use woad_identity::RealmId;
 use woad_identity::users::app_role::{AssignmentKey, AssignmentsByRole, CatalogueCache, RoleAssignments};
 
 use super::parameters::ReportParameters;
-use super::role_holders::is_index_ready;
 use super::table::{ReportColumns, ReportStep, scan_listed_records};
 use crate::error::AuthorizationResult;
 use crate::time::format_timestamp;
@@ -20,7 +19,7 @@ pub(super) fn start(
     let role_filter = parameters.get("role").map(role::parse_name).transpose()?;
     let client_filter =
         parameters.get("application").map(|id| find::client(view, realm, id)).transpose()?.map(|client| client.key.1);
-    let is_indexed = is_index_ready(view)?;
+    let is_indexed = backfill::is_readable::<AssignmentsByRole>(view)?;
     let role_prefix = role_filter.clone().map(|role| (realm.clone(), role));
     let client_prefix = client_filter.as_ref().map(|id| (realm.clone(), id.to_string()));
     let realm_prefix = realm.clone();

@@ -3,8 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::backfill::{self, IndexBackfill};
-use raft_store_core::{AbortError, Index as _, Read as _, StoredRecord, View};
+use raft_store_core::{AbortError, StoredRecord, View, backfill};
 use woad_identity::users::admin_role::RoleHolder;
 use woad_identity::users::app_role::{AssignmentsByRole, CatalogueCache, RoleName};
 use woad_identity::users::user::Users;
@@ -14,12 +13,6 @@ use super::access_filter::AccessFilter;
 
 /// The maximum number of roles and groups to merge. The first step reads from each, and must remain short.
 const MAX_SOURCES: usize = 2_000;
-
-/// Returns whether [`AssignmentsByRole`] covers all assignments. After an upgrade, a job fills it first.
-pub(super) fn is_index_ready(view: &View<'_>) -> Result<bool, AbortError> {
-    Ok(view.level() >= AssignmentsByRole::SINCE
-        && backfill::is_complete(view, &IndexBackfill::for_index::<AssignmentsByRole>())?)
-}
 
 /// Lists the holders of a role that follow a user: the remaining users, and then the groups.
 fn list_holders(
@@ -59,12 +52,34 @@ impl UserSource {
 }
 
 /// The merged users of all sources, each once. They include users whose assignment is not valid now.
-pub(super) struct HolderCandidates {
+#[derive(Debug)]
+pub struct HolderCandidates {
     /// Each source with its next user, or with `None` if it has not been read yet.
     sources: BTreeSet<(Option<UserId>, UserSource)>,
 }
 
 impl HolderCandidates {
+    /// Finds the sources of the users who are in one of these groups, or have a role of this client if one is given.
+    /// Returns `None` if all users must be examined.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn for_selection(
+        view: &View<'_>,
+        realm: &RealmId,
+        client_id: Option<&str>,
+        groups: &[GroupId],
+    ) -> Result<Option<Self>, AbortError> {
+        match client_id {
+            Some(id) => Self::find(view, realm, &AccessFilter::Application(id.to_owned()), groups),
+            None => Ok(Some(Self::from_groups(groups))),
+        }
+    }
+
+    fn from_groups(groups: &[GroupId]) -> Self {
+        Self { sources: groups.iter().map(|group| (None, UserSource::Group(*group))).collect() }
+    }
+
     /// Finds the sources for a report about a role or an application. Returns `None` if all users must be examined.
     pub(super) fn find(
         view: &View<'_>,
@@ -77,10 +92,10 @@ impl HolderCandidates {
             AccessFilter::Role(role) => role.application(),
             _ => return Ok(None),
         };
-        if !is_index_ready(view)? {
+        if !backfill::is_readable::<AssignmentsByRole>(view)? {
             return Ok(None);
         }
-        let mut sources: BTreeSet<_> = access_groups.iter().map(|group| (None, UserSource::Group(*group))).collect();
+        let Self { mut sources } = Self::from_groups(access_groups);
         let mut catalogues = CatalogueCache::new(view, realm);
         // Only realm roles can include roles of other applications.
         for owner in BTreeSet::from(["", application]) {
@@ -106,7 +121,10 @@ impl HolderCandidates {
     }
 
     /// Returns the next `limit` users after an ID, which must not decrease between calls.
-    pub(super) fn list(
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn list(
         &mut self,
         view: &View<'_>,
         realm: &RealmId,

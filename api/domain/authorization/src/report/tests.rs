@@ -6,7 +6,7 @@ use proptest::prelude::*;
 use raft_store_core::DAY;
 use woad_identity::events::stats;
 use woad_identity::realms::realm;
-use woad_identity::tokens::scope_policy::{self, PolicyFields, PolicyRule};
+use woad_identity::tokens::scope_policy::{self, PolicyFields, PolicyRule, UserSelector};
 use woad_identity::transaction_step::TransactionStep as _;
 use woad_identity::users::admin_role::RoleHolder::{Group, User};
 use woad_identity::users::group::{self, MembershipPeriod};
@@ -115,7 +115,7 @@ fn dry_run_lists_exactly_the_users_whose_scopes_change() {
     };
     let simulate = |fields| {
         fixture.run_report(
-            fixture.read(|view| simulate_scope_policy(view, &vo(), None, Some(fields), None, &root())).unwrap(),
+            fixture.read(|view| simulate_scope_policy(view, &vo(), None, Some(fields), None, None, &root())).unwrap(),
             usize::MAX,
         )
     };
@@ -127,6 +127,27 @@ fn dry_run_lists_exactly_the_users_whose_scopes_change() {
     );
     fixture.run_operation(|tx| scope_policy::create(tx, &vo(), &permit, &root()));
     assert_eq!(cells(&fixture.report("access", &[("scope", "compute.create")]), &["user_name"]), ["p3", "p59"]);
+}
+
+#[test]
+fn dry_run_of_a_policy_for_a_group_or_user_reads_no_other_users() {
+    let count_reads = |user_count| {
+        let fixture = Fixture::new();
+        let group = fixture.create_group(1, "cms", None);
+        for user in fixture.create_users(user_count).into_iter().take(30) {
+            fixture.join(user, group);
+        }
+        let before = fixture.memory_store.pairs_read();
+        for (selector, expected) in [(UserSelector::Group(group), 30), (UserSelector::Account(BEN), 1)] {
+            let scopes = Some(vec!["compute.create".into()]);
+            let deny = PolicyFields { rule: PolicyRule::Deny, selector, scopes, ..PolicyFields::permit_all() };
+            let report =
+                fixture.read(|view| simulate_scope_policy(view, &vo(), None, Some(&deny), None, None, &root()));
+            assert_eq!(fixture.run_report(report.unwrap(), usize::MAX).rows.len(), expected);
+        }
+        fixture.memory_store.pairs_read() - before
+    };
+    assert_eq!(count_reads(30), count_reads(120));
 }
 
 #[test]

@@ -1,19 +1,19 @@
 //! The steps of the access review job: building a review's list of items, and processing the review at its end.
 
-use raft_store_core::{AbortError, ClusterLevel, EvaluatedTx, Read as _, StoredRecord, Tx, TxDecision, View};
+use raft_store_core::{AbortError, ClusterLevel, EvaluatedTx, Read as _, StoredRecord, Tx, TxDecision, View, backfill};
 use serde_json::{Value, json};
-use woad_identity::realms::realm;
 use woad_identity::transaction_step::OperationError;
 use woad_identity::users::access_review::{AccessReview, AccessReviews, ReviewItem, ReviewItems};
 use woad_identity::users::admin_role::RoleHolder;
-use woad_identity::users::app_role::{CatalogueCache, RoleAssignments, RoleName};
+use woad_identity::users::app_role::{AssignmentsByRole, CatalogueCache, RoleAssignments, RoleName};
 use woad_identity::{Caller, RealmId, RecordKey as _, unchecked};
 
 use super::campaign::{RETENTION_MS, reviewed_group};
 use super::decision::{REVOKED, record_decision, revoke_access};
 use super::unanswered::UnansweredCount;
 
-/// The number of records that one step examines.
+/// The number of records that one step examines. Writing an item takes at most four of the 1024 mutations that a
+/// transaction may hold.
 const RECORDS_PER_STEP: usize = 200;
 
 /// The last access that a step has examined: its holder, and the role, which is empty for a membership.
@@ -24,6 +24,8 @@ type ItemCursor = (RoleHolder, String);
 pub struct ReviewProgress {
     /// The review's end at the last step. Progress from before an extension is discarded.
     ends_ms: u64,
+    /// Whether assignments were read by role at the last step. Progress in the other order is discarded.
+    is_indexed: bool,
     phase: ReviewPhase,
 }
 
@@ -41,7 +43,7 @@ enum ReviewPhase {
     Retain(ItemCursor),
 }
 
-/// The access reviews of all realms that need the job or an administrator.
+/// The access reviews of a realm that need the job or an administrator.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DueReviews {
     /// The reviews whose list is not complete, whose end has passed, or whose retention time must be renewed.
@@ -50,17 +52,17 @@ pub struct DueReviews {
     pub held_count: usize,
 }
 
-/// Finds the access reviews that are due, and counts the held ones.
-pub fn find_due(view: &View<'_>) -> Result<DueReviews, AbortError> {
+/// Finds the access reviews of a realm that are due, and counts the held ones.
+pub fn find_due(view: &View<'_>, realm: &RealmId) -> Result<DueReviews, AbortError> {
     let mut due_reviews = DueReviews::default();
-    for realm in realm::list(view)?.iter().filter(|_| view.level() >= ClusterLevel::RELEASE_0_3) {
-        for StoredRecord { key, row, .. } in view.scan::<AccessReviews>(&realm.key, None, usize::MAX)? {
-            if row.held_item_count != 0 {
-                due_reviews.held_count += 1;
-            } else if expires_early(&row) || (row.closed_ms == 0 && (row.opened_ms == 0 || row.ends_ms <= view.now().0))
-            {
-                due_reviews.due.push(key);
-            }
+    if view.level() < ClusterLevel::RELEASE_0_3 {
+        return Ok(due_reviews);
+    }
+    for StoredRecord { key, row, .. } in view.scan::<AccessReviews>(realm, None, usize::MAX)? {
+        if row.held_item_count != 0 {
+            due_reviews.held_count += 1;
+        } else if expires_early(&row) || (row.closed_ms == 0 && (row.opened_ms == 0 || row.ends_ms <= view.now().0)) {
+            due_reviews.due.push(key);
         }
     }
     Ok(due_reviews)
@@ -82,7 +84,13 @@ fn read_accesses(
         return Ok((accesses, next));
     }
     let after = after.and_then(|(holder, role)| Some((realm.clone(), *holder, RoleName::parse(role).ok()?)));
-    let page = view.scan::<RoleAssignments>(realm, after.as_ref(), RECORDS_PER_STEP)?;
+    let page = if backfill::is_readable::<AssignmentsByRole>(view)? {
+        let index_key = after.as_ref().map(|(realm, _, role)| (realm.clone(), role.clone()));
+        let application = (realm.clone(), review.row.application.clone());
+        view.page_index::<AssignmentsByRole>(&application, index_key.as_ref().zip(after.as_ref()), RECORDS_PER_STEP)?
+    } else {
+        view.scan::<RoleAssignments>(realm, after.as_ref(), RECORDS_PER_STEP)?
+    };
     let mut catalogues = CatalogueCache::new(view, realm);
     let mut accesses = Vec::new();
     for assignment in page.iter().filter(|assignment| assignment.key.2.application() == review.row.application) {
@@ -284,7 +292,10 @@ pub fn run_step(
         return Ok(TxDecision::NoWrite(None));
     };
     let ends_ms = review.row.ends_ms;
-    let phase = before.filter(|before| before.ends_ms == ends_ms).map(|before| &before.phase);
+    let is_indexed = backfill::is_readable::<AssignmentsByRole>(tx.unguarded())?;
+    let phase = before
+        .filter(|before| (before.ends_ms, before.is_indexed) == (ends_ms, is_indexed))
+        .map(|before| &before.phase);
     let next = match (ends_ms <= tx.now().0, phase) {
         (_, Some(ReviewPhase::Retain(after))) => renew_retention(tx, review, Some(after))?,
         _ if review.row.cancelled => renew_retention(tx, review, None)?,
@@ -298,6 +309,6 @@ pub fn run_step(
         (false, Some(ReviewPhase::Collect(after))) => collect_items(tx, review, Some(after))?.map(ReviewPhase::Collect),
         (false, _) => collect_items(tx, review, None)?.map(ReviewPhase::Collect),
     };
-    let next = next.map(|phase| ReviewProgress { ends_ms, phase });
+    let next = next.map(|phase| ReviewProgress { ends_ms, is_indexed, phase });
     Ok(if tx.has_written() { TxDecision::Commit(next) } else { TxDecision::NoWrite(next) })
 }

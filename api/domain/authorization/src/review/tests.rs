@@ -31,7 +31,7 @@ impl Fixture {
 
     /// Runs the review job until it has nothing left to do.
     fn run_review_job(&self) {
-        for key in self.memory_store.with_view(find_due).unwrap().due {
+        for key in self.memory_store.with_view(|view| find_due(view, &vo())).unwrap().due {
             let mut progress = None;
             while let Some(next) =
                 self.memory_store.run(|tx| run_step(tx, &key, progress.as_ref(), &Caller::job("reviews"))).unwrap()
@@ -108,7 +108,7 @@ fn review_opens_with_a_complete_list_and_revokes_unconfirmed_access() {
     fixture.run(|tx| approve(tx, &vo(), 1, &ada)).unwrap();
     fixture.run_review_job();
     assert_eq!(cells(&fixture.report("access", &[("application", "wiki")]), &["user_name"]), ["mira"]);
-    assert_eq!(fixture.memory_store.with_view(find_due).unwrap(), DueReviews::default());
+    assert_eq!(fixture.memory_store.with_view(|view| find_due(view, &vo())).unwrap(), DueReviews::default());
 }
 
 #[test]
@@ -131,7 +131,10 @@ fn review_that_would_revoke_more_than_ten_is_held_until_it_is_extended() {
     assert_rejected(fixture.run(|tx| approve(tx, &vo(), 1, &root())), "review-not-held");
     fixture.advance_to_review_end();
     assert_eq!((fixture.review_state(), fixture.member_count()), (("held", 11), 11));
-    assert_eq!(fixture.memory_store.with_view(find_due).unwrap(), DueReviews { due: Vec::new(), held_count: 1 });
+    assert_eq!(
+        fixture.memory_store.with_view(|view| find_due(view, &vo())).unwrap(),
+        DueReviews { due: Vec::new(), held_count: 1 }
+    );
 
     let extend_to = |ends_ms| fixture.run(|tx| extend(tx, &vo(), 1, ends_ms, &root()));
     assert_rejected(extend_to(hour(1)), "later than the current one");
@@ -153,7 +156,7 @@ fn extended_review_is_kept_for_400_days_after_its_cancellation() {
     fixture.advance_time(Duration::from_millis(299 * DAY_MS));
     fixture.run(|tx| cancel(tx, &vo(), 1, &root())).unwrap();
     fixture.run_review_job();
-    assert_eq!(fixture.memory_store.with_view(find_due).unwrap(), DueReviews::default());
+    assert_eq!(fixture.memory_store.with_view(|view| find_due(view, &vo())).unwrap(), DueReviews::default());
     let stored_counts = || {
         let reviews = fixture.memory_store.with_view(|view| view.scan::<AccessReviews>(&vo(), None, 9)).unwrap();
         let items = fixture.memory_store.with_view(|view| view.scan::<ReviewItems>(&vo(), None, 999)).unwrap();

@@ -7,9 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use woad_identity::access::Permission;
-use woad_identity::users::app_role::{
-    AssignmentsOfGroups, CatalogueCache, RoleCatalogue, RoleCatalogues, RoleDefinition, RoleName,
-};
+use woad_identity::users::app_role::{CatalogueCache, RoleCatalogue, RoleCatalogues, RoleDefinition, RoleName};
 use woad_identity::{Caller, RealmId, text, unchecked};
 
 use crate::error::{AuthorizationError, AuthorizationResult};
@@ -62,11 +60,8 @@ fn require_individual_assignment(
     role: &RoleName,
     created_revision: u64,
 ) -> AuthorizationResult<()> {
-    let group_assignments = tx.all::<AssignmentsOfGroups>(&AssignmentsOfGroups::prefix(realm))?;
-    if group_assignments
-        .iter()
-        .any(|assignment| assignment.key.2 == *role && assignment.row.created_revision == created_revision)
-    {
+    let group_assignments = unchecked::app_role::list_group_assignments(tx, realm, role)?;
+    if group_assignments.iter().any(|assignment| assignment.row.created_revision == created_revision) {
         return AuthorizationError::ApprovalBypassedByGroup.into_result();
     }
     let mut catalogues = CatalogueCache::new(tx, realm);

@@ -3,8 +3,8 @@
 use raft_store_core::Read;
 use woad_identity::access::Permission;
 use woad_identity::users::admin_role::RoleHolder;
-use woad_identity::users::app_role::{AssignmentsOfGroups, CatalogueCache, RoleName};
-use woad_identity::{Caller, RealmId};
+use woad_identity::users::app_role::{CatalogueCache, RoleName};
+use woad_identity::{Caller, RealmId, unchecked};
 
 use super::define::RoleSettings;
 use crate::error::AuthorizationResult;
@@ -25,10 +25,9 @@ pub fn find_with_groups(
     let mut catalogues = CatalogueCache::new(read, realm);
     let Some(definition) = catalogues.find_role(role)?.cloned() else { return Ok(None) };
     let mut groups = Vec::new();
-    for assignment in read.all::<AssignmentsOfGroups>(&AssignmentsOfGroups::prefix(realm))? {
-        if assignment.key.2 == *role
-            && (assignment.row.created_revision, assignment.row.starts_ms, assignment.row.expires_ms)
-                == (definition.created_revision, 0, 0)
+    for assignment in unchecked::app_role::list_group_assignments(read, realm, role)? {
+        if (assignment.row.created_revision, assignment.row.starts_ms, assignment.row.expires_ms)
+            == (definition.created_revision, 0, 0)
         {
             groups.extend(find::holder_name(read, realm, assignment.key.1)?.map(|name| (name, assignment.key.1)));
         }

@@ -1,9 +1,9 @@
 //! Finds the users to whom a role is assigned directly.
 
-use raft_store_core::View;
+use raft_store_core::{View, backfill};
 use woad_identity::access::Permission;
 use woad_identity::users::admin_role::RoleHolder;
-use woad_identity::users::app_role::{CatalogueCache, RoleAssignments, RoleName};
+use woad_identity::users::app_role::{AssignmentKey, AssignmentsByRole, CatalogueCache, RoleAssignments, RoleName};
 use woad_identity::{Caller, RealmId};
 
 use crate::error::AuthorizationResult;
@@ -12,7 +12,6 @@ use crate::find;
 const PAGE_SIZE: usize = 1000;
 
 /// Returns the number of users to whom a role is assigned directly, and the user names of at most `limit` of them.
-/// Assignments have no index by role, so this reads all of the realm's assignments.
 pub fn list_direct_holders(
     view: &View<'_>,
     realm: &RealmId,
@@ -24,9 +23,15 @@ pub fn list_direct_holders(
     let created_revision = CatalogueCache::new(view, realm).find_role(role)?.map(|role| role.created_revision);
     let mut count = 0;
     let mut names = Vec::new();
-    let mut after = None;
+    let is_indexed = backfill::is_readable::<AssignmentsByRole>(view)?;
+    let index_key = (realm.clone(), role.clone());
+    let mut after: Option<AssignmentKey> = None;
     loop {
-        let mut page = view.scan::<RoleAssignments>(realm, after.as_ref(), PAGE_SIZE)?;
+        let mut page = if is_indexed {
+            view.page_index::<AssignmentsByRole>(&index_key, after.as_ref().map(|key| (&index_key, key)), PAGE_SIZE)?
+        } else {
+            view.scan::<RoleAssignments>(realm, after.as_ref(), PAGE_SIZE)?
+        };
         let role_assignments = page.iter().filter(|assignment| {
             assignment.key.2 == *role && Some(assignment.row.created_revision) == created_revision
         });

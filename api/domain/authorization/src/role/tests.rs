@@ -69,6 +69,44 @@ fn recreated_role_has_none_of_the_old_holders() {
 }
 
 #[test]
+fn finding_the_holders_of_a_role_does_not_read_the_assignments_of_other_roles() {
+    let measure = |other_count: u8| {
+        let fixture = Fixture::new();
+        fixture.define_role("wiki/editor", &[]);
+        fixture.define_role("wiki/reader", &[]);
+        fixture.grant_role("wiki/editor", User(MIRA));
+        fixture.grant_role("wiki/editor", Group(fixture.create_group(100, "editors", None)));
+        for number in 1..=other_count {
+            fixture.grant_role("wiki/reader", Group(fixture.create_group(number, &format!("g{number}"), None)));
+        }
+        let editor = role_name("wiki/editor");
+        let before = fixture.memory_store.pairs_read();
+        let users = fixture.read(|view| list_direct_holders(view, &vo(), &editor, 9, &root())).unwrap();
+        let (_, groups) = fixture.read(|view| find_with_groups(view, &vo(), &editor, &root())).unwrap().unwrap();
+        assert_eq!(users, (1, vec!["mira".to_owned()]));
+        assert_eq!(groups, [("editors".to_owned(), Group(testing::gid(100)))]);
+        fixture.memory_store.pairs_read() - before
+    };
+    assert_eq!(measure(2), measure(10));
+}
+
+#[test]
+fn role_can_need_approval_from_the_transaction_that_revokes_it_from_its_last_group() {
+    let fixture = Fixture::new();
+    let editors = Group(fixture.create_group(1, "editors", None));
+    fixture.define_role("wiki/editor", &[]);
+    fixture.grant_role("wiki/editor", editors);
+    assert!(fixture.define_role_needing_approval("wiki/editor", &root()).is_err());
+    let editor = role_name("wiki/editor");
+    let settings = RoleSettings { needs_approval: true, ..RoleSettings::default() };
+    let result = fixture.run(|tx| {
+        revoke(tx, &vo(), &editor, editors, &root())?;
+        define(tx, &vo(), &editor, &settings, &root())
+    });
+    assert_eq!(result, Ok(()));
+}
+
+#[test]
 fn application_role_grants_no_woad_permission_regardless_of_its_name() {
     let fixture = Fixture::new();
     fixture.define_role("administrator", &[]);

@@ -13,16 +13,19 @@
 //! INDIGO IAM's labels. A full outbox delays warnings, but suspensions and removals go ahead without their email.
 //! Without a grace period the end time takes effect by itself, and only the announcement and the removal remain.
 //!
-//! A job on the leader scans all users ([`scan_users`]) and clients ([`scan_clients`]) of a realm, page by page, and
-//! [applies](apply_action) the actions that are due. Before it suspends or removes many at once, it
-//! [asks](request_approval) the administrators ([`ExpiryTally`]), who can [`approve`] or [`exempt`] them.
+//! A job on the leader finds the actions that are due in a realm ([`ExpiryScan`]) and [applies](apply_action) them.
+//! Before it suspends or removes many at once, it [asks](request_approval) the administrators ([`ExpiryTally`]), who
+//! can [`approve`] or [`exempt`] them.
 
 mod approval_request;
 mod approval_threshold;
 mod approve_exempt;
+mod candidates;
 mod client_actions;
+mod findings;
 mod list;
 mod load_state;
+mod scan;
 mod stage_email;
 mod stages;
 mod user_actions;
@@ -32,20 +35,20 @@ mod tests;
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, DAY_MS, DAY_SECS, Read as _, StoredRecord, Tx, TxDecision, View};
-use woad_identity::access::{self, Permission};
-use woad_identity::clients::client::MAX_PAGE;
+use raft_store_core::{AbortError, DAY_MS, DAY_SECS, StoredRecord, Tx, TxDecision, View};
 use woad_identity::events::outbox::OutboxError;
 use woad_identity::lifecycle::expiry::{self, LifecycleSubject};
 use woad_identity::realms::realm::{Realm, Realms};
-use woad_identity::{Caller, ClientId, RecordKey, TxResult, UserId};
+use woad_identity::{Caller, TxResult};
 
 pub use approval_request::{clear_approval_request, request_approval};
 pub use approval_threshold::ExpiryTally;
 pub use approve_exempt::{ExemptError, approve, exempt};
+pub use candidates::UnusedUsers;
+pub use findings::{ExpiryFindings, scan_users};
 pub use list::{ExpiryListEntry, list};
+pub use scan::ExpiryScan;
 pub use stages::LifecycleAction;
-use stages::LifecycleState;
 
 /// How long before the end time the user is notified.
 pub const NOTICE_PERIOD: Duration = Duration::from_secs(14 * DAY_SECS);
@@ -63,17 +66,6 @@ pub struct DueAction {
     pub action: LifecycleAction,
     /// Whether an administrator has approved the action.
     pub approved: bool,
-}
-
-/// The result of scanning one page of a realm's users or clients.
-#[derive(Clone, Debug)]
-pub struct LifecycleScanPage<Id> {
-    /// The actions that are due.
-    pub due: Vec<DueAction>,
-    /// The number scanned, and how many of them are to be suspended or removed soon.
-    pub tally: ExpiryTally,
-    /// The cursor for the next page, or `None` if this was the last.
-    pub next: Option<Id>,
 }
 
 /// An error from applying a lifecycle action. The action is retried later.
@@ -97,58 +89,6 @@ pub fn is_enabled(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<bool,
     let has_settings =
         [end_grace_days, removal_days, unused_account_days, unused_client_days].into_iter().any(|days| *days != 0);
     Ok(has_settings || !expiry::list(view, &realm.key, None, 1)?.is_empty())
-}
-
-/// Scans at most `limit` users of a realm, starting after `after`.
-///
-/// # Errors
-/// When storage fails, or the caller may not see the users.
-pub fn scan_users(
-    view: &View<'_>,
-    realm: &StoredRecord<Realms>,
-    after: Option<UserId>,
-    limit: usize,
-    caller: &Caller,
-) -> Result<LifecycleScanPage<UserId>, AbortError> {
-    let users = access::authorize_read(view, &realm.key, caller, Permission::ReadRealm)?.users(after, limit)?;
-    let mut page = LifecycleScanPage { due: Vec::new(), tally: ExpiryTally::default(), next: None };
-    for user in &users {
-        page.record(LifecycleSubject::User(user.id()), load_state::for_user(view, realm, user)?, view.now().0);
-    }
-    page.next = users.last().filter(|_| users.len() == limit).map(RecordKey::id);
-    Ok(page)
-}
-
-/// Scans one page of a realm's clients, starting after `after`.
-///
-/// # Errors
-/// When storage fails, or the caller may not see the clients.
-pub fn scan_clients(
-    view: &View<'_>,
-    realm: &StoredRecord<Realms>,
-    after: Option<&ClientId>,
-    caller: &Caller,
-) -> Result<LifecycleScanPage<ClientId>, AbortError> {
-    let clients = access::authorize_read(view, &realm.key, caller, Permission::ReadRealm)?.clients(after, MAX_PAGE)?;
-    let mut page = LifecycleScanPage { due: Vec::new(), tally: ExpiryTally::default(), next: None };
-    for client in &clients {
-        page.record(
-            LifecycleSubject::Client(client.client_id().clone()),
-            load_state::for_client(view, realm, client, caller)?,
-            view.now().0,
-        );
-    }
-    page.next = clients.last().filter(|_| clients.len() == MAX_PAGE).map(|last| last.client_id().clone());
-    Ok(page)
-}
-
-impl<Id> LifecycleScanPage<Id> {
-    fn record(&mut self, subject: LifecycleSubject, state: LifecycleState, now_ms: u64) {
-        self.tally
-            .count(state.expiry.is_some_and(|expiry| expiry.needs_approval_by(now_ms.saturating_add(RUN_WINDOW_MS))));
-        let approved = state.expiry.is_some_and(|expiry| expiry.approved);
-        self.due.extend(state.next_action().map(|action| DueAction { subject, action, approved }));
-    }
 }
 
 /// Applies an action if it is still due, and returns whether it was applied. `random` is used for the IDs of its

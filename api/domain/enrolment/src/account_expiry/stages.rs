@@ -116,6 +116,11 @@ pub(super) struct LifecycleState {
 }
 
 impl LifecycleState {
+    /// Returns whether it counts as unused at this time, unless it is used before.
+    pub(super) fn is_unused_at(&self, ms: u64) -> bool {
+        self.days.unused != 0 && self.idle_since_ms + u64::from(self.days.unused) * DAY_MS <= ms
+    }
+
     /// Returns the action that is due, if any.
     pub(super) fn next_action(&self) -> Option<LifecycleAction> {
         let cancel = self.expiry.map(|_| LifecycleAction::Cancel);
@@ -126,8 +131,7 @@ impl LifecycleState {
         if has_end && self.end_time_ms <= self.now_ms {
             return self.next_action_for(ExpiryCause::EndTime);
         }
-        let is_unused =
-            self.days.unused != 0 && self.idle_since_ms + u64::from(self.days.unused) * DAY_MS <= self.now_ms;
+        let is_unused = self.is_unused_at(self.now_ms);
         let expires_soon =
             has_end && self.end_time_ms - self.now_ms <= u64::try_from(NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX);
         match self.expiry.map(|expiry_state| (expiry_state.stage, expiry_state.cause)) {

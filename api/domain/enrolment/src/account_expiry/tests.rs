@@ -6,6 +6,7 @@ use woad_identity::events::outbox::{self, ClaimStatus, DeliveryOutcome, MessageK
 use woad_identity::lifecycle::last_use::{self, TimestampKey};
 use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::users::user::{self, Authority, Label, User, UserStatus};
+use woad_identity::{ClientId, UserId};
 use woad_test_realm::{ANNA, NOW_MS, TestRealm, vo};
 
 use super::*;
@@ -36,14 +37,31 @@ fn realm_row(fixture: &TestRealm) -> StoredRecord<Realms> {
     fixture.memory_store.with_view(|view| realm::get(view, &vo())).unwrap().unwrap()
 }
 
+/// Runs a scan and checks it against an examination of all users. Returns its findings and the number of reads.
+fn run_scan(fixture: &TestRealm, unused_users: &mut UnusedUsers) -> (ExpiryFindings, u64) {
+    let (store, realm, lists) = (&fixture.memory_store, realm_row(fixture), fixture.lists());
+    let reads_before = store.pairs_read();
+    let mut scan = store.with_view(|view| ExpiryScan::start(view, &realm, &lists, unused_users)).unwrap();
+    while store.with_view(|view| scan.step(view, &realm, &job_caller())).unwrap() {}
+    let reads = store.pairs_read() - reads_before;
+    let (found, next) = scan.finish();
+    *unused_users = next;
+    let all = store.with_view(|view| scan_users(view, &realm, None, 1000, &job_caller())).unwrap();
+    let due_for_users = found.due.iter().filter(|due| matches!(due.subject, LifecycleSubject::User(_)));
+    assert_eq!((due_for_users.cloned().collect::<Vec<_>>(), found.users), (all.due, all.users));
+    (found, reads)
+}
+
 /// Runs the job once and returns the new emails, oldest first.
 fn run_job(fixture: &TestRealm) -> Vec<String> {
     let previous_count = email_summaries(fixture).len();
     let realm = realm_row(fixture);
-    let users = fixture.memory_store.with_view(|view| scan_users(view, &realm, None, 100, &job_caller())).unwrap();
-    let clients = fixture.memory_store.with_view(|view| scan_clients(view, &realm, None, &job_caller())).unwrap();
-    assert!(!users.tally.needs_approval() && !clients.tally.needs_approval());
-    for due_action in users.due.into_iter().chain(clients.due) {
+    // The second scan examines only candidates, even if the first examines all users.
+    let mut unused_users = UnusedUsers::default();
+    run_scan(fixture, &mut unused_users);
+    let (found, _) = run_scan(fixture, &mut unused_users);
+    assert!(!found.users.needs_approval() && !found.clients.needs_approval());
+    for due_action in found.due {
         let random = [fixture.revision().0.to_be_bytes().as_slice(), &[0, 0]].concat().try_into().unwrap();
         assert!(
             fixture.run_operation(|tx| apply_action(tx, &realm, &due_action, random, &job_caller())),
@@ -201,6 +219,45 @@ fn days_without_use_are_counted_from_when_the_setting_is_enabled() {
     fixture.insert_user(ANNA, "anna", "", None);
     fixture.advance_time(DAY * 50);
     assert_eq!(run_job(&fixture).len(), 2, "Anna was imported later");
+}
+
+#[test]
+fn accounts_that_become_unused_between_two_scans_of_all_users_are_found() {
+    let fixture = new_fixture(SettingsPatch { unused_account_days: Some(100), ..SettingsPatch::default() });
+    let exemption = Label { name: expiry::IGNORE_LABEL.into(), ..Label::default() };
+    let realm = realm_row(&fixture);
+    fixture.run_operation(|tx| user::set_label(tx, &realm, BERT, &exemption, &job_caller()));
+    let mut unused_users = UnusedUsers::default();
+    let mut count_due = || run_scan(&fixture, &mut unused_users).0.due.len();
+    fixture.advance_time(DAY * 99 + DAY / 2);
+    assert_eq!((count_due(), count_due()), (0, 0));
+    fixture.advance_time(DAY / 2);
+    assert_eq!((count_due(), count_due()), (1, 1), "Mira's warning is due until it is sent");
+    fixture.run_operation(|tx| user::remove_label(tx, &realm, BERT, "", expiry::IGNORE_LABEL, &job_caller()));
+    fixture.advance_time(DAY / 8);
+    assert_eq!((count_due(), count_due()), (2, 2), "Bert is no longer exempt");
+    fixture.commit(|tx| last_use::record(tx, &vo(), TimestampKey::Used(MIRA)).unwrap());
+    assert_eq!(count_due(), 1);
+}
+
+#[test]
+fn scan_reads_no_user_for_whom_nothing_is_near() {
+    let count_reads = |user_count: u8| {
+        let settings =
+            SettingsPatch { end_grace_days: Some(7), unused_account_days: Some(100), ..SettingsPatch::default() };
+        let fixture = new_fixture(settings);
+        for number in 0..user_count {
+            fixture.insert_user(UserId([number; 16]), &format!("user{number}"), "", None);
+        }
+        set_account_end(&fixture, MIRA, NOW_MS + 10 * DAY_MS);
+        fixture.advance_time(DAY);
+        let mut unused_users = UnusedUsers::default();
+        run_scan(&fixture, &mut unused_users);
+        let (found, reads) = run_scan(&fixture, &mut unused_users);
+        assert_eq!((found.due.len(), found.users.total), (1, usize::from(user_count) + 2));
+        reads
+    };
+    assert_eq!(count_reads(5), count_reads(50));
 }
 
 #[test]

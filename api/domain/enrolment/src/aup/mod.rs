@@ -9,7 +9,7 @@ mod signature_request;
 mod tests;
 
 pub use notice::AupNotice;
-pub use remind::{AupReminderBatch, next_batch, send_reminders};
+pub use remind::{AupReminderBatch, is_run_due, next_batch, send_reminders};
 pub use signature_request::request_signature;
 
 use raft_store_core::{AbortError, StoredRecord, Tx};

@@ -45,7 +45,8 @@ fn yearly_aup() -> AupPatch {
 /// Runs all due batches, as the job does, and returns the number of users notified.
 fn run_job(fixture: &TestRealm) -> usize {
     let mut notified = 0;
-    while let Some(batch) = fixture.memory_store.with_view(|view| next_batch(view, &vo())).unwrap() {
+    let lists = fixture.lists();
+    while let Some(batch) = fixture.memory_store.with_view(|view| next_batch(view, &vo(), &lists)).unwrap() {
         let random = [fixture.revision().0.to_be_bytes().as_slice(), &[0, 0]].concat().try_into().unwrap();
         notified += fixture.run_operation(|tx| send_reminders(tx, &vo(), &batch, random));
     }
@@ -107,7 +108,7 @@ fn no_users_are_scanned_after_the_deadline_if_signatures_never_expire() {
     fixture.advance_time(15 * DAY);
     assert_eq!(run_job(&fixture), 2, "the time to sign has run out");
     fixture.advance_time(DAY);
-    assert_eq!(fixture.memory_store.with_view(|view| next_batch(view, &vo())).unwrap(), None);
+    assert!(!fixture.memory_store.with_view(|view| is_run_due(view, &vo())).unwrap());
     set_aup(&fixture, &AupPatch { text: Some("Be kind.".into()), ..AupPatch::default() });
     assert_eq!(run_job(&fixture), 2, "the AUP has changed");
 }
@@ -135,6 +136,49 @@ fn after_an_outage_only_the_newest_reminder_goes_out() {
 }
 
 #[test]
+fn run_reads_only_the_users_whose_signature_is_due_for_a_reminder() {
+    let count_reads = |other_users: u8| {
+        let fixture = new_fixture();
+        set_aup(&fixture, &AupPatch { reminder_days: Some(vec![30]), ..yearly_aup() });
+        let sign = |user| fixture.run_operation(|tx| aup::sign_on_behalf(tx, &vo(), user, None, &Caller::system()));
+        sign(ANNA);
+        fixture.advance_time(DAY);
+        sign(BEN);
+        for number in 10..10 + other_users {
+            fixture.insert_user(UserId([number; 16]), &format!("user{number}"), "", None);
+            sign(UserId([number; 16]));
+        }
+        fixture.advance_time(333 * DAY);
+        assert_eq!(run_job(&fixture), 0);
+        fixture.advance_time(DAY);
+        let lists = fixture.lists();
+        let before = fixture.memory_store.pairs_read();
+        let batch = fixture.memory_store.with_view(|view| next_batch(view, &vo(), &lists)).unwrap().unwrap();
+        let reads = fixture.memory_store.pairs_read() - before;
+        assert_eq!(fixture.run_operation(|tx| send_reminders(tx, &vo(), &batch, [1; 10])), 1);
+        reads
+    };
+    assert_eq!(count_reads(5), count_reads(50));
+}
+
+#[test]
+fn signature_times_cover_every_notice() {
+    let terms =
+        aup::AupTerms { effective_at_ms: DAY_MS, grace_until_ms: 6 * DAY_MS, invalid_before_ms: 0, validity_days: 4 };
+    let document = aup::AupDocument { reminder_days: vec![3, 1], ..aup::AupDocument::default() };
+    let policy = aup::AcceptableUsePolicy { document, terms };
+    let times = || (1..12).flat_map(|day| [day * DAY_MS - 1, day * DAY_MS, day * DAY_MS + 1]);
+    for (from_ms, to_ms) in times().flat_map(|from_ms| [1, DAY_MS].map(|length| (from_ms, from_ms + length))) {
+        let Some(ranges) = super::notice::due_signature_times(&policy, from_ms, to_ms) else { continue };
+        for signed_ms in times().chain([0, 1]) {
+            let signer = user::User { aup_signed_ms: signed_ms, ..user::User::default() };
+            let is_due = AupNotice::find_due(&policy, &signer, from_ms, to_ms).is_some();
+            assert!(!is_due || ranges.iter().any(|range| range.contains(&signed_ms)), "{signed_ms} {from_ms} {to_ms}");
+        }
+    }
+}
+
+#[test]
 fn user_asked_to_sign_again_is_notified_by_email() {
     let fixture = new_fixture();
     set_aup(&fixture, &yearly_aup());
@@ -154,7 +198,8 @@ fn user_asked_to_sign_again_is_notified_by_email() {
 fn batch_is_processed_only_once() {
     let fixture = new_fixture();
     set_aup(&fixture, &yearly_aup());
-    let batch = fixture.memory_store.with_view(|view| next_batch(view, &vo())).unwrap().unwrap();
+    let lists = fixture.lists();
+    let batch = fixture.memory_store.with_view(|view| next_batch(view, &vo(), &lists)).unwrap().unwrap();
     assert_eq!(fixture.run_operation(|tx| send_reminders(tx, &vo(), &batch, [1; 10])), 2);
     assert_eq!(fixture.run_operation(|tx| send_reminders(tx, &vo(), &batch, [2; 10])), 0);
     let reminders = fixture.memory_store.with_view(|view| view.get::<aup::AupReminders>(&vo())).unwrap().unwrap();

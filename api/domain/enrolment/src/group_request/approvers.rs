@@ -21,10 +21,22 @@ pub fn list_approvers(
     realm: &RealmId,
     request: &GroupRequest,
 ) -> Result<Vec<StoredRecord<Users>>, AbortError> {
-    match find_join_path(read, realm, request.user()?, request.group()?)? {
-        JoinPath::Through(topmost) => list_responsible_users(read, realm, topmost),
-        JoinPath::GroupNotFound | JoinPath::AlreadyMember => Ok(Vec::new()),
+    match find_approving_group(read, realm, request)? {
+        Some(topmost) => list_responsible_users(read, realm, topmost),
+        None => Ok(Vec::new()),
     }
+}
+
+/// Returns the topmost group that the user would join, or `None` if there is nothing left to decide.
+pub(crate) fn find_approving_group(
+    read: &impl Read,
+    realm: &RealmId,
+    request: &GroupRequest,
+) -> Result<Option<GroupId>, AbortError> {
+    Ok(match find_join_path(read, realm, request.user()?, request.group()?)? {
+        JoinPath::Through(topmost) => Some(topmost),
+        JoinPath::GroupNotFound | JoinPath::AlreadyMember => None,
+    })
 }
 
 /// Returns the users responsible for a group: its managers, or else those of its nearest ancestor that has any, or else

@@ -95,19 +95,53 @@ pub fn list_pending(
     realm: &StoredRecord<Realms>,
     caller: &Caller,
 ) -> Result<Vec<StoredRecord<GroupRequests>>, AbortError> {
+    list_oldest_pending(view, &realm.key, usize::MAX, caller)
+}
+
+/// Lists the oldest `limit` pending requests that this caller may decide.
+pub(crate) fn list_oldest_pending(
+    view: &View<'_>,
+    realm: &RealmId,
+    limit: usize,
+    caller: &Caller,
+) -> Result<Vec<StoredRecord<GroupRequests>>, AbortError> {
     let mut pending = Vec::new();
-    for stored in group_request::list_pending(view, &realm.key)? {
-        if let JoinPath::Through(topmost) = find_join_path(view, &realm.key, stored.row.user()?, stored.row.group()?)? {
+    if access::check_permissions(view, realm, caller, &[Permission::ManageAnyGroup])? != [true] {
+        return Ok(pending);
+    }
+    let mut after = None;
+    loop {
+        let page = group_request::list_pending_page(view, realm, after.as_ref(), PAGE_SIZE)?;
+        after = page.get(PAGE_SIZE - 1).cloned();
+        pending.extend(filter_decidable(view, realm, page, caller)?);
+        if after.is_none() || pending.len() >= limit {
+            pending.truncate(limit);
+            return Ok(pending);
+        }
+    }
+}
+
+/// Returns those of the pending requests that still need a decision, and that the caller may decide.
+fn filter_decidable(
+    view: &View<'_>,
+    realm: &RealmId,
+    requests: Vec<StoredRecord<GroupRequests>>,
+    caller: &Caller,
+) -> Result<Vec<StoredRecord<GroupRequests>>, AbortError> {
+    // A manager of the topmost group also manages the requested one, which is known without the user's memberships.
+    let requested = requests.iter().map(|stored| stored.row.group()).collect::<Result<Vec<_>, _>>()?;
+    let managed = check_permissions(view, realm, caller, requested.into_iter(), Permission::ManageGroup)?;
+    let mut pending = Vec::new();
+    for stored in requests {
+        let group = stored.row.group()?;
+        if managed.get(&group) == Some(&true)
+            && let JoinPath::Through(topmost) = find_join_path(view, realm, stored.row.user()?, group)?
+        {
             pending.push((topmost, stored));
         }
     }
-    let permitted = check_permissions(
-        view,
-        &realm.key,
-        caller,
-        pending.iter().map(|(topmost, _)| *topmost),
-        Permission::ManageGroup,
-    )?;
+    let permitted =
+        check_permissions(view, realm, caller, pending.iter().map(|(topmost, _)| *topmost), Permission::ManageGroup)?;
     Ok(pending
         .into_iter()
         .filter(|(topmost, _)| permitted.get(topmost) == Some(&true))
@@ -198,6 +232,10 @@ pub fn list(
             Some(user) => group_request::list_for_user(view, realm, user.id())?,
             None => Vec::new(),
         },
+        None if !can_see_other_users(view, realm, caller)? => match caller.user_id() {
+            Some(user) => group_request::list_for_user(view, realm, user)?,
+            None => Vec::new(),
+        },
         None if filter.state == Some(GroupRequestState::Pending) => group_request::list_pending(view, realm)?,
         None => match load_all(view, realm)? {
             Some(scanned) => scanned,
@@ -215,6 +253,13 @@ pub fn list(
     };
     requests.sort_by_cached_key(sort_key);
     Ok(Ok(requests))
+}
+
+/// Returns whether the caller may see any requests besides their own. A caller who may read some group has one of the
+/// last two permissions.
+fn can_see_other_users(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Result<bool, AbortError> {
+    let permissions = [Permission::ReadRegistrations, Permission::ReadUsers, Permission::ManageAnyGroup];
+    Ok(access::check_permissions(view, realm, caller, &permissions)?.contains(&true))
 }
 
 /// Loads all requests of a realm. Returns `None` if there are more than [`MAX_LISTED`].

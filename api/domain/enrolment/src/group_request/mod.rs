@@ -18,15 +18,16 @@ pub(crate) mod testing;
 mod tests;
 
 pub use approvers::list_approvers;
-pub(crate) use approvers::list_responsible_users;
+pub(crate) use approvers::{find_approving_group, list_responsible_users};
 pub use create::{CreateGroupRequestError, MAX_NOTES, MAX_PENDING, create_request, import_request};
 pub use decide::{DecideGroupRequestError, GroupRequestDecision, decide};
 pub use leave::{LeaveGroupError, leave};
+pub(crate) use list::list_oldest_pending;
 pub use list::{
     GroupRequestFilter, MAX_LISTED, ResolvedGroupRequest, TooManyGroupRequestsError, find_request, list, list_own,
     list_pending, resolve,
 };
-pub use remind::{REMINDER_AGE, list_due, send_reminders};
+pub use remind::{REMINDER_AGE, ReminderScan, send_reminders};
 pub use withdraw::withdraw;
 
 use raft_store_core::{AbortError, Read, Table as _};

@@ -11,7 +11,7 @@ use woad_identity::lifecycle::group_request::{self, GroupRequest, GroupRequestSt
 use woad_identity::realms::realm::Realms;
 use woad_identity::unchecked::{group, user};
 
-use super::approvers::list_approvers;
+use super::approvers::{find_approving_group, list_approvers};
 use super::display_name;
 use super::join_path::{JoinPath, find_join_path};
 use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, is_email_enabled};
@@ -27,40 +27,61 @@ const MIN_INTERVAL: Duration = Duration::from_secs(20 * 3_600);
 const BATCH_SIZE: usize = 50;
 /// The maximum number of requests that one email lists.
 const MAX_LISTED_REQUESTS: usize = 10;
+/// The number of requests that one step of a scan examines.
+const PAGE_SIZE: usize = 100;
 
 const fn to_millis(duration: Duration) -> u64 {
     duration.as_secs() * 1000
 }
 
-/// Returns a realm's requests for the next [batch](send_reminders): those that are due for a reminder, and those that
-/// are obsolete because the user has joined the group by other means or the group has been deleted.
-///
-/// # Errors
-/// When storage fails.
-pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<RequestId>, AbortError> {
-    let now = view.now().0;
-    let pending = group_request::list_pending(view, &realm.key)?;
-    let can_remind = is_email_enabled(&realm.row)
-        && !pending
-            .iter()
-            .any(|request| request.row.reminded_ms + to_millis(MIN_INTERVAL) > now && request.row.reminded_ms != 0);
-    let mut due_request_ids = Vec::new();
-    let mut overdue = Vec::new();
-    for request in pending {
-        let since = request.row.created_ms.max(request.row.reminded_ms);
-        if !matches!(find_join_path(view, &realm.key, request.row.user()?, request.row.group()?)?, JoinPath::Through(_))
-        {
-            due_request_ids.push(request.key.1);
-        } else if can_remind && since + to_millis(REMINDER_AGE) <= now {
-            overdue.push((since, request.key.1));
+/// A pass over a realm's pending requests. It finds those that are due for a reminder, and those that are obsolete
+/// because the user has joined the group by other means or the group has been deleted.
+#[derive(Debug, Default)]
+pub struct ReminderScan {
+    /// The last request examined.
+    after: Option<StoredRecord<GroupRequests>>,
+    obsolete: Vec<RequestId>,
+    /// The requests that are due for a reminder, each with the time since which it has had none.
+    overdue: Vec<(u64, RequestId)>,
+    /// Whether a reminder was sent within the last [`MIN_INTERVAL`].
+    has_recent_reminder: bool,
+}
+
+impl ReminderScan {
+    /// Examines the next requests, and returns whether there may be more.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn step(&mut self, view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<bool, AbortError> {
+        let now = view.now().0;
+        let page = group_request::list_pending_page(view, &realm.key, self.after.as_ref(), PAGE_SIZE)?;
+        let has_more = page.len() == PAGE_SIZE;
+        for request in page {
+            let reminded_ms = request.row.reminded_ms;
+            self.has_recent_reminder |= reminded_ms != 0 && reminded_ms + to_millis(MIN_INTERVAL) > now;
+            let since = request.row.created_ms.max(reminded_ms);
+            if find_approving_group(view, &realm.key, &request.row)?.is_none() {
+                self.obsolete.push(request.key.1);
+            } else if is_email_enabled(&realm.row) && since + to_millis(REMINDER_AGE) <= now {
+                self.overdue.push((since, request.key.1));
+            }
+            self.after = Some(request);
         }
+        Ok(has_more)
     }
-    // Take the requests that have gone longest without a reminder first. Otherwise a large backlog would hide the
-    // others forever.
-    overdue.sort_unstable();
-    due_request_ids.extend(overdue.into_iter().map(|(_, id)| id));
-    due_request_ids.truncate(BATCH_SIZE);
-    Ok(due_request_ids)
+
+    /// Returns the batches for [`send_reminders`]. At most one of them causes emails.
+    #[must_use]
+    pub fn into_batches(mut self) -> Vec<Vec<RequestId>> {
+        let mut batches: Vec<Vec<RequestId>> = self.obsolete.chunks(BATCH_SIZE).map(<[RequestId]>::to_vec).collect();
+        if !self.has_recent_reminder && !self.overdue.is_empty() {
+            // Take the requests that have gone longest without a reminder first. Otherwise a large backlog would hide
+            // the others forever.
+            self.overdue.sort_unstable();
+            batches.push(self.overdue.into_iter().take(BATCH_SIZE).map(|(_, id)| id).collect());
+        }
+        batches
+    }
 }
 
 /// Reminds the approvers of these requests, with one email per approver, and closes the obsolete requests. `random` is

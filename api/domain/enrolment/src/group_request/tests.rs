@@ -70,9 +70,12 @@ impl Fixture {
     fn run_reminders(&self) -> usize {
         let before = self.email_summaries().len();
         let realm = self.realm_row();
-        let random = self.random();
-        let due_request_ids = self.memory_store.with_view(|view| list_due(view, &realm)).unwrap();
-        self.memory_store.run(|tx| send_reminders(tx, &realm, &due_request_ids, random)).unwrap();
+        let mut scan = ReminderScan::default();
+        while self.memory_store.with_view(|view| scan.step(view, &realm)).unwrap() {}
+        for batch in scan.into_batches() {
+            let random = self.random();
+            self.memory_store.run(|tx| send_reminders(tx, &realm, &batch, random)).unwrap();
+        }
         self.email_summaries().len() - before
     }
 }
@@ -269,6 +272,23 @@ fn every_request_in_a_large_backlog_gets_a_reminder() {
     }
     let requests = fixture.memory_store.with_view(|view| list_pending(view, &vo())).unwrap();
     assert!(requests.len() == 160 && requests.iter().all(|request| request.row.reminded_ms != 0));
+}
+
+#[test]
+fn user_who_manages_nothing_reads_only_their_own_requests() {
+    let fixture = Fixture::new();
+    fixture.request_membership(MIRA, CMS).unwrap();
+    let mira = fixture.session_caller(MIRA);
+    let list_for_mira = || {
+        let before = fixture.memory_store.pairs_read();
+        let listed = fixture.memory_store.with_view(|view| list(view, &vo(), &GroupRequestFilter::default(), &mira));
+        (listed.unwrap().unwrap().len(), fixture.memory_store.pairs_read() - before)
+    };
+    let (count, cost) = list_for_mira();
+    for group in [CMS, UNMANAGED] {
+        fixture.request_membership(PAT, group).unwrap();
+    }
+    assert_eq!((count, list_for_mira()), (1, (1, cost)));
 }
 
 #[test]

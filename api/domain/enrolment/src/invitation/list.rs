@@ -11,7 +11,7 @@ use woad_identity::opaque_token::TokenHash;
 use woad_identity::realms::realm::Realms;
 use woad_identity::unchecked::user;
 use woad_identity::users::user::User;
-use woad_identity::{RealmId, RecordKey as _, UserId};
+use woad_identity::{InvitationId, RealmId, RecordKey as _, UserId};
 
 use super::fulfil::groups_to_join;
 use super::link;
@@ -29,7 +29,7 @@ pub struct ResolvedInvitation {
     pub inviter: Option<User>,
     /// The member who is waiting for approval to use the invitation.
     pub claimant: Option<User>,
-    /// The groups that the claimant would join. Only [`list`] sets this, and only if its caller can approve.
+    /// The groups that the claimant would join. Set only for a caller who can approve the claim.
     pub approvable_groups: Option<Vec<String>>,
     /// The outbox record of the invitation email, or `None` if it is no longer stored.
     pub email_message: Option<OutboxMessage>,
@@ -101,8 +101,71 @@ pub fn list_invitable_groups(
     Ok(invitable)
 }
 
+/// An invitation that a caller may decide on, whose groups and users have not been resolved.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct OpenInvitation {
+    /// The stored invitation.
+    pub invitation: StoredRecord<Invitations>,
+    /// Whether a member is waiting for approval to use the invitation.
+    pub is_claimed: bool,
+}
+
+impl OpenInvitation {
+    /// Resolves the invitation for the caller for whom it was listed.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn resolve(self, view: &View<'_>, caller: &Caller) -> Result<ResolvedInvitation, AbortError> {
+        let stored = self.invitation;
+        let approvable_groups = match stored.row.claimant()? {
+            Some(member) if access::can_add_invitee(view, stored.realm_id(), &stored.row, member, caller)? => {
+                Some(groups_to_join(view, &stored, member)?)
+            }
+            _ => None,
+        };
+        Ok(ResolvedInvitation { approvable_groups, ..ResolvedInvitation::new(view, stored)? })
+    }
+}
+
+/// Returns those of the invitations that are open and that the caller may decide on.
+fn filter_open(
+    view: &View<'_>,
+    realm: &RealmId,
+    invitations: impl IntoIterator<Item = StoredRecord<Invitations>>,
+    caller: &Caller,
+) -> Result<Vec<OpenInvitation>, AbortError> {
+    // Check each combination of groups only once.
+    let mut permission_cache: BTreeMap<Vec<Vec<u8>>, bool> = BTreeMap::new();
+    let mut open = Vec::new();
+    for stored in invitations.into_iter().filter(|stored| stored.row.parent_link.is_empty()) {
+        // Some invitations are kept after their link expires, because a registration refers to them.
+        let is_open = view.now().0 < stored.row.link_expires_ms || !stored.row.claimant.is_empty();
+        let is_permitted = match permission_cache.get(&stored.row.groups) {
+            Some(is_permitted) => *is_permitted,
+            None => access::can_admit(view, realm, &stored.row.groups()?, caller)?,
+        };
+        permission_cache.insert(stored.row.groups.clone(), is_permitted);
+        if is_open && is_permitted {
+            let claimant = stored.row.claimant()?.map_or(Ok(None), |member| user::get(view, realm, member))?;
+            open.push(OpenInvitation { invitation: stored, is_claimed: claimant.is_some() });
+        }
+    }
+    Ok(open)
+}
+
 /// Lists the invitations that a caller may decide on: those awaiting a decision first, then the newest. Those
 /// requested through a [`link`] are omitted, because they are managed through that link.
+///
+/// # Errors
+/// When storage fails.
+pub fn list_open(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Result<Vec<OpenInvitation>, AbortError> {
+    let mut open = filter_open(view, realm, invitation::list(view, realm)?, caller)?;
+    open.sort_by_key(|open| (open.invitation.row.claimant.is_empty(), Reverse(open.invitation.row.created_ms)));
+    Ok(open)
+}
+
+/// Like [`list_open`], but resolves every invitation.
 ///
 /// # Errors
 /// When storage fails.
@@ -111,45 +174,25 @@ pub fn list(
     realm: &StoredRecord<Realms>,
     caller: &Caller,
 ) -> Result<Vec<ResolvedInvitation>, AbortError> {
-    // Check each combination of groups only once.
-    let mut permission_cache: BTreeMap<Vec<Vec<u8>>, bool> = BTreeMap::new();
-    let mut views = Vec::new();
-    for stored in invitation::list(view, &realm.key)?.into_iter().filter(|stored| stored.row.parent_link.is_empty()) {
-        // Some invitations are kept after their link expires, because a registration refers to them.
-        let is_open = view.now().0 < stored.row.link_expires_ms || !stored.row.claimant.is_empty();
-        let is_permitted = match permission_cache.get(&stored.row.groups) {
-            Some(is_permitted) => *is_permitted,
-            None => access::can_admit(view, &realm.key, &stored.row.groups()?, caller)?,
-        };
-        permission_cache.insert(stored.row.groups.clone(), is_permitted);
-        if is_open && is_permitted {
-            let approvable_groups = match stored.row.claimant()? {
-                Some(member) if access::can_add_invitee(view, &realm.key, &stored.row, member, caller)? => {
-                    Some(groups_to_join(view, &stored, member)?)
-                }
-                _ => None,
-            };
-            views.push(ResolvedInvitation { approvable_groups, ..ResolvedInvitation::new(view, stored)? });
-        }
-    }
-    views.sort_by_key(|resolved: &ResolvedInvitation| {
-        let row = &resolved.invitation.row;
-        (row.claimant.is_empty(), Reverse(row.created_ms))
-    });
-    Ok(views)
+    list_open(view, &realm.key, caller)?.into_iter().map(|open| open.resolve(view, caller)).collect()
 }
 
-/// Counts the invitations in [`list`] for which a member awaits approval. Every console page needs this number, so the
-/// invitations are not resolved.
+/// Returns the invitation with this ID, if [`list_open`] would list it.
+///
+/// # Errors
+/// When storage fails.
+pub fn find_open(
+    view: &View<'_>,
+    realm: &RealmId,
+    id: InvitationId,
+    caller: &Caller,
+) -> Result<Option<ResolvedInvitation>, AbortError> {
+    let open = filter_open(view, realm, invitation::get(view, realm, id)?, caller)?.pop();
+    open.map(|open| open.resolve(view, caller)).transpose()
+}
+
+/// Counts the invitations in [`list_open`] for which a member awaits approval.
 pub(crate) fn count_claims(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Result<usize, AbortError> {
-    let mut count = 0;
-    for stored in invitation::list(view, realm)? {
-        if let Some(member) = stored.row.claimant()?
-            && stored.row.parent_link.is_empty()
-            && user::get(view, realm, member)?.is_some()
-        {
-            count += usize::from(access::can_admit(view, realm, &stored.row.groups()?, caller)?);
-        }
-    }
-    Ok(count)
+    let open = filter_open(view, realm, invitation::list_claimed(view, realm)?, caller)?;
+    Ok(open.iter().filter(|open| open.is_claimed).count())
 }

@@ -23,7 +23,10 @@ pub use accept::{AcceptOutcome, accept, has_email};
 pub use create::{InviteError, MAX_GROUPS, NewInvitation, create};
 pub use decide::{approve_claim, reject_claim};
 pub(crate) use list::count_claims;
-pub use list::{ResolvedInvitation, can_invite_to_any_group, find_by_token, list, list_invitable_groups};
+pub use list::{
+    OpenInvitation, ResolvedInvitation, can_invite_to_any_group, find_by_token, find_open, list, list_invitable_groups,
+    list_open,
+};
 pub use notifications::LINK_LIFETIME;
 pub use register::{InviteeRegistrationError, InviteeRegistrationOutcome, RegistrationIds, register};
 pub use resend::resend;

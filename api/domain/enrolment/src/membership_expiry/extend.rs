@@ -9,7 +9,7 @@ use woad_identity::users::group::{self, MembershipError, MembershipPeriod};
 use woad_identity::users::user::{Provenance, Users};
 use woad_identity::{ClassifiedError, ErrorClass, GroupId, RealmId, RecordKey as _, TxResult, UserId};
 
-use super::PAGE_SIZE;
+use super::list_membership_page;
 
 /// How far ahead expiring memberships are listed.
 const LOOKAHEAD: Duration = Duration::from_secs(60 * DAY_SECS);
@@ -74,7 +74,7 @@ pub fn list_expiring(
     let mut found = Vec::new();
     let mut after = None;
     loop {
-        let page = groups::list_members(view, realm, group, after, PAGE_SIZE)?;
+        let page = list_membership_page(view, realm, group, after)?;
         let Some(last) = page.last() else { break };
         after = Some(last.user_id());
         let expiring = page
@@ -84,10 +84,15 @@ pub fn list_expiring(
     }
     found.sort_unstable();
     let mut members = Vec::new();
-    for (expires_ms, user) in found.iter().take(limit) {
-        members.extend(user::get(view, realm, *user)?.map(|user| (*expires_ms, user)));
+    let mut count = 0;
+    for (expires_ms, id) in found {
+        let Some(account) = user::get(view, realm, id)? else { continue };
+        count += 1;
+        if members.len() < limit {
+            members.push((expires_ms, account));
+        }
     }
-    Ok(Some(ExpiringMemberships { group_name, members, count: found.len() }))
+    Ok(Some(ExpiringMemberships { group_name, members, count }))
 }
 
 /// Extends a membership to a later expiry time (cluster time in ms, or zero for no expiry). Subgroup memberships that

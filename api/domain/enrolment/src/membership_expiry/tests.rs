@@ -11,11 +11,20 @@ use woad_test_realm::vo;
 use super::*;
 use crate::group_request::testing::{CMS, Fixture, MAX, MIRA, PAT, PETRA, PROD};
 
+fn find_groups(fixture: &Fixture) -> Vec<GroupId> {
+    let realm = fixture.realm_row();
+    let mut scan = ExpiringGroupScan::default();
+    if fixture.memory_store.with_view(|view| Ok(is_enabled(view, &realm))).unwrap() {
+        while fixture.memory_store.with_view(|view| scan.step(view, &realm.key)).unwrap() {}
+    }
+    scan.into_groups().into_iter().collect()
+}
+
 /// Runs all due work in all groups, and returns the recipient and kind of each new email.
 fn run_job(fixture: &Fixture) -> Vec<String> {
     let previous_count = email_summaries(fixture).len();
     let realm = fixture.realm_row();
-    for group in fixture.memory_store.with_view(|view| list_groups(view, &realm, None, 99)).unwrap() {
+    for group in find_groups(fixture) {
         while let Some(batch) = fixture.memory_store.with_view(|view| next_batch(view, &realm.key, group)).unwrap() {
             let random = fixture.random();
             assert!(fixture.memory_store.run(|tx| send_notices(tx, &realm, &batch, random)).unwrap());
@@ -62,6 +71,16 @@ fn members_and_managers_are_notified_once_before_expiry() {
     join(&fixture, PAT, CMS, 60);
     fixture.advance_time(DAY * 45);
     assert_eq!(run_job(&fixture), notified);
+}
+
+#[test]
+fn only_groups_with_an_imminent_expiry_are_examined() {
+    let fixture = Fixture::new();
+    fixture.join(MIRA, PROD, None);
+    join(&fixture, PAT, CMS, 60);
+    assert!(find_groups(&fixture).is_empty());
+    fixture.advance_time(DAY * 42);
+    assert_eq!(find_groups(&fixture), [CMS]);
 }
 
 #[test]

@@ -3,14 +3,17 @@
 use std::collections::BTreeMap;
 
 use raft_store_core::{AbortError, Read, StoredRecord, View};
-use woad_identity::RecordKey as _;
 use woad_identity::access::{self, Caller, Permission};
 use woad_identity::events::outbox::{Outbox, OutboxMessage};
 use woad_identity::lifecycle::registration::{self, RegistrationRequests, RequestStatus};
 use woad_identity::realms::realm::Realms;
 use woad_identity::unchecked::group;
+use woad_identity::{RealmId, RecordKey as _};
 
 use super::permissions::can_decide;
+
+/// The number of records that are read at a time.
+const PAGE_SIZE: usize = 500;
 
 /// Lists the requests that this caller may decide, oldest first. Those with the status `new` await the applicant's
 /// confirmation, but can also be decided.
@@ -22,13 +25,43 @@ pub fn list_pending(
     realm: &StoredRecord<Realms>,
     caller: &Caller,
 ) -> Result<Vec<StoredRecord<RegistrationRequests>>, AbortError> {
+    let requests = load_by_status(view, realm, &[RequestStatus::New, RequestStatus::Confirmed])?;
+    filter_decidable(view, &realm.key, requests, caller)
+}
+
+/// Lists the oldest `limit` confirmed requests that this caller may decide.
+pub(crate) fn list_oldest_confirmed(
+    view: &View<'_>,
+    realm: &RealmId,
+    limit: usize,
+    caller: &Caller,
+) -> Result<Vec<StoredRecord<RegistrationRequests>>, AbortError> {
+    let mut permitted = Vec::new();
+    let mut after = None;
+    loop {
+        let page = registration::list_page(view, realm, RequestStatus::Confirmed, after.as_ref(), PAGE_SIZE)?;
+        after = page.get(PAGE_SIZE - 1).cloned();
+        permitted.extend(filter_decidable(view, realm, page, caller)?);
+        if after.is_none() || permitted.len() >= limit {
+            permitted.truncate(limit);
+            return Ok(permitted);
+        }
+    }
+}
+
+fn filter_decidable(
+    view: &View<'_>,
+    realm: &RealmId,
+    requests: Vec<StoredRecord<RegistrationRequests>>,
+    caller: &Caller,
+) -> Result<Vec<StoredRecord<RegistrationRequests>>, AbortError> {
     // Check each combination of groups only once: there are few combinations, but perhaps a thousand requests.
     let mut permission_cache: BTreeMap<Vec<Vec<u8>>, bool> = BTreeMap::new();
     let mut permitted = Vec::new();
-    for request in load_by_status(view, realm, &[RequestStatus::New, RequestStatus::Confirmed])? {
+    for request in requests {
         let is_permitted = match permission_cache.get(&request.row.groups) {
             Some(is_permitted) => *is_permitted,
-            None => can_decide(view, &realm.key, &request.row, caller)?,
+            None => can_decide(view, realm, &request.row, caller)?,
         };
         permission_cache.insert(request.row.groups.clone(), is_permitted);
         if is_permitted {

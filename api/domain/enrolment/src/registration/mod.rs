@@ -42,6 +42,7 @@ pub use duplicates::{DuplicateMatch, find_duplicates};
 pub use find::{find_request, is_awaiting_approval};
 pub use form::{MAX_NOTES, NewRegistration, SubmitRegistrationError};
 pub use import::import_request;
+pub(crate) use list::list_oldest_confirmed;
 pub use list::{ResolvedRegistration, list, list_pending, resolve};
 pub use merge::{MergeRegistrationError, merge, offer_merge};
 pub use notifications::LINK_LIFETIME;

@@ -1,8 +1,12 @@
-//! Finds the users whose state at a SCIM target may be out of date: from events, or by scanning all of them.
+//! Finds the users whose state at a SCIM target may be out of date: from events, or by scanning the selection.
+
+use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, Read, View};
+use woad_authorization::find;
+use woad_authorization::report::HolderCandidates;
 use woad_identity::events::subscription::{ProvisionedUsers, provisioning_key};
-use woad_identity::{RecordKey as _, UserId, unchecked};
+use woad_identity::{GroupId, UserId, unchecked};
 
 use crate::delivery::DeliveryTarget;
 use crate::published_event::{LOST_EVENT, PublishedEvent};
@@ -28,18 +32,18 @@ const FULL_SCAN_EVENTS: [&str; 15] = [
     "user.erase",
 ];
 
-/// The position of a full reconciliation, which scans first the realm's users and then the users that the target has.
+/// The position of a reconciliation, which examines the selected users and those that the target has, in the order of
+/// their IDs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ReconcileCursor {
-    in_provisioned_users: bool,
     after: Option<UserId>,
 }
 
 impl ReconcileCursor {
-    /// Returns the cursor that follows this user of the current step.
+    /// Returns the cursor that follows a user of the current step.
     #[must_use]
-    pub const fn advance_past(self, user: UserId) -> Self {
-        Self { after: Some(user), ..self }
+    pub const fn after(user: UserId) -> Self {
+        Self { after: Some(user) }
     }
 }
 
@@ -67,7 +71,7 @@ impl PublishedEvent {
             .contains(&&*self.name)
     }
 
-    /// Returns whether all users must be scanned to find those that the event affects.
+    /// Returns whether the whole selection must be scanned to find those that the event affects.
     #[must_use]
     pub fn needs_full_scan(&self) -> bool {
         FULL_SCAN_EVENTS.contains(&self.name.as_str())
@@ -82,29 +86,21 @@ impl DeliveryTarget {
         cursor: ReconcileCursor,
     ) -> Result<(Vec<UserId>, Option<ReconcileCursor>), AbortError> {
         let realm = &self.realm.key;
-        let mut users: Vec<UserId> = if cursor.in_provisioned_users {
-            let prefix = (realm.clone(), provisioning_key(&self.subscription));
-            let after = cursor.after.map(|user| self.provisioned_user_key(user));
-            view.scan::<ProvisionedUsers>(&prefix, after.as_ref(), USERS_PER_STEP)?
-                .into_iter()
-                .map(|sent| sent.user_id())
-                .collect()
-        } else {
-            unchecked::user::list(view, realm, cursor.after, USERS_PER_STEP)?
-                .into_iter()
-                .map(|user| user.id())
-                .collect()
+        let subscription = &self.subscription.row;
+        let groups: Vec<GroupId> =
+            subscription.groups.iter().filter_map(|id| find::id_from_bytes(id)).map(GroupId).collect();
+        let client_id = Some(subscription.application.as_str()).filter(|id| !id.is_empty());
+        let selected = match HolderCandidates::for_selection(view, realm, client_id, &groups)? {
+            Some(mut candidates) => candidates.list(view, realm, cursor.after, USERS_PER_STEP)?,
+            None => unchecked::user::list(view, realm, cursor.after, USERS_PER_STEP)?,
         };
-        let next = match users.last() {
-            Some(last) if users.len() == USERS_PER_STEP => Some(ReconcileCursor { after: Some(*last), ..cursor }),
-            _ => (!cursor.in_provisioned_users).then_some(ReconcileCursor { in_provisioned_users: true, after: None }),
-        };
-        if cursor.in_provisioned_users {
-            // Users that still exist were handled in the first phase.
-            let keep_if_deleted =
-                |user: UserId| unchecked::user::get(view, realm, user).map(|stored| stored.is_none().then_some(user));
-            users = users.into_iter().filter_map(|user| keep_if_deleted(user).transpose()).collect::<Result<_, _>>()?;
-        }
+        let prefix = (realm.clone(), provisioning_key(&self.subscription));
+        let after = cursor.after.map(|user| self.provisioned_user_key(user));
+        let provisioned = view.scan::<ProvisionedUsers>(&prefix, after.as_ref(), USERS_PER_STEP)?;
+        let merged: BTreeSet<UserId> =
+            selected.iter().map(|user| user.key.1).chain(provisioned.iter().map(|sent| sent.key.2)).collect();
+        let users: Vec<UserId> = merged.into_iter().take(USERS_PER_STEP).collect();
+        let next = users.last().filter(|_| users.len() == USERS_PER_STEP).copied().map(ReconcileCursor::after);
         Ok((users, next))
     }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 use raft_store_core::{AbortError, Read, Table, Tx, View};
 use serde_json::json;
 use woad_identity::users::identity_source::{MetadataFeed, SamlIdps, SyncReport, SyncState, SyncStates};
-use woad_identity::{Caller, text, unchecked};
+use woad_identity::{Caller, RealmId, text, unchecked};
 use woad_saml::SamlIdp;
 use woad_settings::source_setting::{self, SourceKind};
 
@@ -178,14 +178,14 @@ fn is_orphan(read: &impl Read, (realm, source_id, feed, _): &IdpKey) -> Result<b
     Ok(!feeds::list_urls(&source).map(|url| hash(&url)).chain(on_demand::cache_hash(&source)).any(|used| used == *feed))
 }
 
-/// Returns a batch of records from a feed that no identity source lists any more. The result is empty if there are
-/// none.
+/// Returns a batch of a realm's records from a feed that no identity source lists any more. The result is empty if
+/// there are none.
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_orphans(view: &View<'_>) -> Result<Vec<IdpKey>, AbortError> {
+pub fn find_orphans(view: &View<'_>, realm: &RealmId) -> Result<Vec<IdpKey>, AbortError> {
     let mut after = None;
-    while let Some(first) = view.scan::<SamlIdps>(&(), after.as_ref(), 1)?.pop() {
+    while let Some(first) = view.scan::<SamlIdps>(realm, after.as_ref(), 1)?.pop() {
         let (realm, source_id, feed, _) = first.key.clone();
         if is_orphan(view, &first.key)? {
             let batch = view.scan::<SamlIdps>(&(realm, source_id, feed), None, REMOVAL_BATCH_SIZE)?;

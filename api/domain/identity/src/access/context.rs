@@ -58,6 +58,11 @@ impl AccessContext {
         let invalid_credential = || AbortError::denied(PermissionDenial::CredentialInvalid);
         Ok(match &caller.credential {
             CallerCredential::Operator => Self::Operator,
+            CallerCredential::Session(..) | CallerCredential::UserView(..) | CallerCredential::Inviter(_)
+                if realm::is_deleted(read, realm)? =>
+            {
+                return Err(invalid_credential());
+            }
             CallerCredential::Session(credential_realm, hash) if credential_realm == realm => {
                 let session = session::validate(read, realm, hash)?.map_err(|_| invalid_credential())?;
                 Self::Session(Box::new(session.user().clone()), AuthStrength::from_methods(session.amr()))

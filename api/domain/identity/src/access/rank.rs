@@ -69,7 +69,8 @@ pub(crate) fn authorize_group_rename(
             return Err(AbortError::denied(PermissionDenial::Outranked));
         }
         subtree.push(group);
-        unvisited.extend(group::list_subgroups(read, realm, Some(group))?.into_iter().map(|subgroup| subgroup.id()));
+        let subgroups = read.first::<group::Subgroups>(&(realm.clone(), group), MAX_RENAMED_GROUPS + 1)?;
+        unvisited.extend(subgroups.into_iter().map(|subgroup| subgroup.id()));
     }
     require_rank(read, realm, caller, PrivilegeHolder::Groups(&subtree))
 }

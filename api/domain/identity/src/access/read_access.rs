@@ -90,6 +90,11 @@ impl<'a, R> ReadAccess<'a, R> {
     pub(crate) const fn realm(self) -> &'a RealmId {
         self.realm
     }
+
+    /// Returns the state that is read, unless some users and groups are hidden from the caller.
+    pub(crate) fn unfiltered(self) -> Option<&'a R> {
+        self.source_filter.is_none().then_some(self.read)
+    }
 }
 
 #[expect(clippy::missing_errors_doc, reason = "stated once in the module documentation")]

@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use crate::clients::client::Clients;
 use crate::ids::{GroupId, RealmId, UserId};
+use crate::mentions::MentionIndex;
 use crate::realms::realm::Realm;
 use crate::tables;
 use crate::tokens::keys::KeyCache;
@@ -258,7 +259,7 @@ pub struct ProvisionedUsers;
 impl Table for ProvisionedUsers {
     type Key = (RealmId, String, UserId);
     type Row = ProvisionedUser;
-    type Indexes = ();
+    type Indexes = (MentionIndex<Self>,);
     type Sets = ();
     const ID: TableId = tables::PROVISIONED_USERS;
     const NAME: &'static str = "people at SCIM services";

@@ -72,6 +72,7 @@ pub(super) fn encode_row(StoredRecord { key: (_, id), row, .. }: &StoredRecord<C
     let name = if row.client_name.is_empty() { id.as_str() } else { &row.client_name };
     let mut out = RowEncoder::default();
     out.push_bytes(ListField::DisplayName, sort_text(&fold_accents(name), id.as_str()).as_bytes());
+    out.push_bytes(ListField::Created, &encode_timestamp(row.created_ms));
     out.push_bytes(ListField::ClientId, id.as_str().as_bytes());
     for url in row.redirect_uris.iter().chain(&row.forward_auth_origins) {
         out.push_bytes(ListField::Url, fold_accents(url).as_bytes());
@@ -91,7 +92,26 @@ pub(super) fn encode_row(StoredRecord { key: (_, id), row, .. }: &StoredRecord<C
     if let Some(ms) = secret_created_ms.filter(|_| row.active) {
         out.push_bytes(ListField::SecretCreated, &encode_timestamp(ms));
     }
+    out.push_bytes(ListField::ClientName, row.client_name.to_lowercase().as_bytes());
+    out.push_bytes(ListField::Description, row.client_description.to_lowercase().as_bytes());
+    out.push_bytes(ListField::LastUsed, &encode_timestamp(row.last_used_ms));
+    for contact in &row.contacts {
+        out.push_bytes(ListField::Contact, contact.to_lowercase().as_bytes());
+    }
+    for url in row.redirect_uris.iter().chain(&row.forward_auth_origins) {
+        out.push_bytes(ListField::RedirectUri, url.to_lowercase().as_bytes());
+    }
+    out.push_bytes(ListField::Scopes, row.scope.as_bytes());
+    for grant in &row.grant_types {
+        out.push_bytes(ListField::GrantType, &grant.to_be_bytes());
+    }
     out.0
+}
+
+/// Returns the ID of the client that a row describes.
+#[must_use]
+pub fn client_id(row: RowFields<'_>) -> Option<ClientId> {
+    ClientId::parse(std::str::from_utf8(row.first(ListField::ClientId)?).ok()?).ok()
 }
 
 fn text_field<'a>(clients: &'a ResourceList, id: &ResourceId, field: ListField) -> Option<&'a str> {
@@ -148,10 +168,7 @@ impl ClientListQuery<'_> {
         ids.truncate(self.page_size);
         ClientListPage {
             next: ids.last().filter(|_| has_more).and_then(|last| encode_cursor(clients, last)),
-            ids: ids
-                .iter()
-                .filter_map(|id| ClientId::parse(text_field(clients, id, ListField::ClientId)?).ok())
-                .collect(),
+            ids: ids.iter().filter_map(|id| client_id(clients.get(id)?)).collect(),
             total: if is_unfiltered { Some(clients.len()) } else { few.as_ref().map(RowSelection::len) },
         }
     }

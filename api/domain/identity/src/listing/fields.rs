@@ -3,6 +3,7 @@
 use raft_store_core::StoredRecord;
 
 use super::collation::{dictionary_key, remove_accents};
+use crate::lifecycle::aup;
 use crate::text::fold;
 use crate::users::group::Groups;
 use crate::users::user::{Authority, Label, UserStatus, Users};
@@ -63,6 +64,22 @@ pub enum ListField {
     /// The creation time of an active client's oldest secret, encoded by [`encode_timestamp`]. Zero if the client's
     /// settings need a security check regardless of that.
     SecretCreated,
+    /// A client's name in lower case. It may be empty.
+    ClientName,
+    /// A client's description in lower case. It may be empty.
+    Description,
+    /// The time of a client's last use, or zero, encoded by [`encode_timestamp`].
+    LastUsed,
+    /// A contact of a client, in lower case.
+    Contact,
+    /// A redirect URI or forward authentication origin of a client, in lower case.
+    RedirectUri,
+    /// All scopes of a client, separated by spaces.
+    Scopes,
+    /// A grant type that a client may use, as its stored number in big-endian order.
+    GrantType,
+    /// The time of a user's last AUP signature, if there is one, encoded by [`encode_timestamp`].
+    AupSigned,
     /// A copy without accents of each searchable value that has any, so that search hints find the row.
     Unaccented,
 }
@@ -79,7 +96,7 @@ impl ListField {
         Self::CertificateSubject,
     ];
 
-    const ALL: [Self; 23] = [
+    const ALL: [Self; 31] = [
         Self::UserNameKey,
         Self::FamilyNameKey,
         Self::UserName,
@@ -102,6 +119,14 @@ impl ListField {
         Self::ClientFlag,
         Self::IdleSince,
         Self::SecretCreated,
+        Self::ClientName,
+        Self::Description,
+        Self::LastUsed,
+        Self::Contact,
+        Self::RedirectUri,
+        Self::Scopes,
+        Self::GrantType,
+        Self::AupSigned,
         Self::Unaccented,
     ];
 }
@@ -225,6 +250,9 @@ impl RowEncoder {
             }
         }
         out.push_labels(&row.labels);
+        if let Some(signed_ms) = aup::signed_ms(row) {
+            out.push_bytes(ListField::AupSigned, &encode_timestamp(signed_ms));
+        }
         out.push_unaccented_copies();
         Some(out.0)
     }

@@ -130,9 +130,11 @@ fn check(lists: &RealmLists, users: &UserMap, start: usize) -> Result<(), TestCa
             expected_page_by_user_name(users, is_match, positions.clone())
         };
         let among = expected_by_name(&|id, user| candidate_ids.contains(id) && matches_text(user, text));
+        let candidates = lists.users.select_ids(candidate_ids.iter());
+        prop_assert_eq!(lists.search_selected_users(&candidates, text, positions.clone()), among.clone());
         prop_assert_eq!(lists.search_users_among(&candidate_ids, text, positions.clone()), among);
         let others = expected_by_name(&|id, user| !candidate_ids.contains(id) && matches_text(user, text));
-        prop_assert_eq!(lists.search_users_excluding(&candidate_ids, text, positions.clone()), others);
+        prop_assert_eq!(lists.search_users_excluding(&candidates, text, positions.clone()), others);
     }
     let expected_users = |is_match: &dyn Fn(&User) -> bool| {
         expected_page_by_user_name(users, |_, user| is_match(user), positions.clone())

@@ -6,6 +6,7 @@ use std::sync::{Arc, OnceLock};
 
 use super::fields::{ACTIVE, ListField, RowFields, encode_timestamp};
 use super::full_names::GroupNameIndex;
+use super::members::MemberCache;
 use super::ngram_filter::SearchHints;
 use super::rows::{ChunkView, RowStore};
 use super::search_cache::{CachedSearch, SearchCache};
@@ -60,6 +61,7 @@ pub struct ResourceList {
     by_id: SortIndex,
     pub(super) orders: Vec<SortIndex>,
     search_cache: Arc<SearchCache>,
+    pub(super) member_cache: Arc<MemberCache>,
     full_names: Arc<OnceLock<GroupNameIndex>>,
     unaccented_names: Arc<OnceLock<GroupNameIndex>>,
 }
@@ -99,6 +101,11 @@ impl ResourceList {
         self.by_id.get(&self.rows, &SortKey::from_value(None, *id))
     }
 
+    /// Returns a number that changes whenever a row is added or removed, which invalidates a [`RowSelection`].
+    pub(super) const fn slot_version(&self) -> u64 {
+        self.rows.slot_version
+    }
+
     pub(super) fn slot_and_row(&self, id: &ResourceId) -> Option<(Slot, RowFields<'_>)> {
         let slot = self.slot(id)?;
         Some((slot, self.rows.get(slot)?.1))
@@ -127,6 +134,19 @@ impl ResourceList {
         let count = self.count_earlier(field, ms);
         let Some(order) = self.sorted_by(field) else { return self.is_empty().then(Vec::new) };
         (count <= limit).then(|| order.rows(0..count).collect())
+    }
+
+    /// Iterates in order over the rows whose time in this field is in a range of ms. There are none if the list is not
+    /// sorted by the field.
+    pub fn rows_between(
+        &self,
+        field: ListField,
+        range_ms: Range<u64>,
+    ) -> impl Iterator<Item = (ResourceId, RowFields<'_>)> {
+        let positions = self.count_earlier(field, range_ms.start)..self.count_earlier(field, range_ms.end);
+        let order = self.orders.iter().find(|order| order.fields() == [field]);
+        let slots = order.map(|order| order.slots(positions)).into_iter().flatten();
+        slots.filter_map(|slot| self.rows.get(slot))
     }
 
     /// Returns the row of a user or group.

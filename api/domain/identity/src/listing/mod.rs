@@ -5,11 +5,13 @@
 //! responds, it applies the writes since the last sync, using the same view from which the response is built. The rows
 //! are therefore never older or newer than the rest of the response.
 
+mod client_search;
 pub mod clients;
 mod collation;
 mod fields;
 mod full_names;
 mod list;
+mod members;
 mod ngram_filter;
 mod roles;
 mod rows;
@@ -23,6 +25,8 @@ mod tree;
 pub mod users;
 
 #[cfg(test)]
+mod client_search_test;
+#[cfg(test)]
 mod large_search_test;
 #[cfg(test)]
 mod search_test;
@@ -31,6 +35,7 @@ mod tests;
 
 use std::collections::BTreeMap;
 
+pub use client_search::{ClientOrder, ClientSearch, SearchField};
 pub use collation::{Collation, fold_accents};
 pub use fields::{ListField, RowFields, encode_timestamp, fold_text};
 pub use list::{ResourceList, RowFilter};

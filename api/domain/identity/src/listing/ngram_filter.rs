@@ -102,6 +102,9 @@ fn for_each_bucket(row: RowFields<'_>, mut f: impl FnMut(usize)) {
             | ListField::FormattedName
             | ListField::Email
             | ListField::Url
+            | ListField::ClientName
+            | ListField::Contact
+            | ListField::RedirectUri
             | ListField::Unaccented
             | ListField::CertificateSubject => {}
             ListField::Label | ListField::Authority | ListField::ClientFlag => {
@@ -120,6 +123,11 @@ fn for_each_bucket(row: RowFields<'_>, mut f: impl FnMut(usize)) {
             | ListField::ClientId
             | ListField::IdleSince
             | ListField::SecretCreated
+            | ListField::Description
+            | ListField::LastUsed
+            | ListField::Scopes
+            | ListField::GrantType
+            | ListField::AupSigned
             | ListField::LeafName
             | ListField::Parent => {
                 continue;

@@ -101,6 +101,8 @@ pub(super) struct RowStore {
     free_slots: Arc<Vec<Slot>>,
     count: usize,
     change_count: u64,
+    /// The number of inserts and removals. Every resource keeps its slot as long as this is unchanged.
+    pub(super) slot_version: u64,
 }
 
 /// A read-only view of one chunk, for searches.
@@ -198,6 +200,7 @@ impl RowStore {
     /// Inserts a new row and returns its slot.
     pub(super) fn insert(&mut self, id: ResourceId, row: &[u8]) -> Slot {
         self.count += 1;
+        self.slot_version += 1;
         if let Some(slot) = self.free_slots.last().copied() {
             Arc::make_mut(&mut self.free_slots).pop();
             let (chunk, row_index) = split_slot(slot);
@@ -220,6 +223,7 @@ impl RowStore {
 
     pub(super) fn remove(&mut self, slot: Slot) {
         self.count -= 1;
+        self.slot_version += 1;
         self.replace(slot, ResourceId::default(), &[]);
         Arc::make_mut(&mut self.free_slots).push(slot);
     }

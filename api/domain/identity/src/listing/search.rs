@@ -201,6 +201,13 @@ impl RealmLists {
         self.page_by_user_name(&self.users.select_ids(ids.iter()), positions)
     }
 
+    /// Returns the users who have a certificate, in no particular order.
+    #[must_use]
+    pub fn users_with_certificate(&self) -> Vec<UserId> {
+        let holders = self.users.rows(None).filter(|(_, row)| row.first(ListField::CertificateSubject).is_some());
+        holders.map(|(id, _)| UserId(id)).collect()
+    }
+
     /// Searches the users in `ids`, which may be in any order, for text in their "given family" name, user name or
     /// email address. Returns them sorted by user name. Unknown IDs are ignored.
     #[must_use]
@@ -217,12 +224,23 @@ impl RealmLists {
         self.page_by_user_name(&found, positions)
     }
 
-    /// Searches all users except those in `ids` for text in their "given family" name, user name or email address.
+    /// Searches like [`search_users_among`](Self::search_users_among), but among a selection from this list of users.
+    #[must_use]
+    pub fn search_selected_users(&self, among: &RowSelection, text: &str, positions: Range<usize>) -> SearchResults {
+        let mut found = RowSelection::default();
+        let matching = TextMatcher::new(text).select(&self.users, SearchedFields::Emails);
+        for slot in among.iter().filter(|slot| matching.contains(*slot)) {
+            found.insert(slot);
+        }
+        self.page_by_user_name(&found, positions)
+    }
+
+    /// Searches all users except the selected ones for text in their "given family" name, user name or email address.
     /// Returns them sorted by user name.
     #[must_use]
-    pub fn search_users_excluding(&self, ids: &[ResourceId], text: &str, positions: Range<usize>) -> SearchResults {
+    pub fn search_users_excluding(&self, except: &RowSelection, text: &str, positions: Range<usize>) -> SearchResults {
         let mut selection = TextMatcher::new(text).select(&self.users, SearchedFields::Emails);
-        for slot in ids.iter().filter_map(|id| self.users.slot(id)) {
+        for slot in except.iter() {
             selection.remove(slot);
         }
         self.page_by_user_name(&selection, positions)
@@ -304,7 +322,7 @@ impl RealmLists {
 }
 
 impl SearchResults {
-    fn from_view(order: &SortedView<'_>, descending: bool, positions: Range<usize>) -> Self {
+    pub(super) fn from_view(order: &SortedView<'_>, descending: bool, positions: Range<usize>) -> Self {
         let total = order.len();
         let start = positions.start.min(total);
         let end = positions.end.min(total);

@@ -146,8 +146,8 @@ fn users_are_found_by_label_authority_or_within_a_group() {
         "this text appears only in a certificate"
     );
     assert_eq!(lists.search_users_among(&ids, "", 1..2), SearchResults { total: 2, ids: vec![[0x2b; 16]] });
-    assert_eq!(id_bytes(&lists.search_users_excluding(&ids, "", ALL)), [0x3c]);
-    assert_eq!(id_bytes(&lists.search_users_excluding(&[], "ann", ALL)), [0x3c, 0x2b]);
+    assert_eq!(id_bytes(&lists.search_users_excluding(&lists.users.select_ids(ids.iter()), "", ALL)), [0x3c]);
+    assert_eq!(id_bytes(&lists.search_users_excluding(&RowSelection::default(), "ann", ALL)), [0x3c, 0x2b]);
 }
 
 /// Fetches all pages, one user per page, and returns those users and the total count.

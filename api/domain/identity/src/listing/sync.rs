@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use raft_store_core::{AbortError, Key, Read, Revision, StoredRecord, Table, View};
 
+use super::client_search::ClientOrder;
 use super::fields::{ListField, RowEncoder};
 use super::list::ResourceList;
 use super::sort_index::SortFields;
@@ -32,6 +33,7 @@ pub(super) const USER_SORT_ORDERS: &[SortFields] = &[
     &[ListField::UserNameKey],
     &[ListField::FamilyNameKey],
     &[ListField::Authority],
+    &[ListField::AupSigned],
 ];
 
 /// A table whose records are listed.
@@ -66,8 +68,16 @@ impl ListedTable for Groups {
 }
 
 impl ListedTable for Clients {
-    const SORT_ORDERS: &'static [SortFields] =
-        &[&[ListField::DisplayName], &[ListField::IdleSince], &[ListField::SecretCreated]];
+    const SORT_ORDERS: &'static [SortFields] = &[
+        &[ListField::DisplayName],
+        &[ListField::IdleSince],
+        &[ListField::SecretCreated],
+        ClientOrder::Id.fields(),
+        ClientOrder::Name.fields(),
+        ClientOrder::Description.fields(),
+        ClientOrder::Created.fields(),
+        ClientOrder::LastUsed.fields(),
+    ];
     fn split_key((realm, id): &Self::Key) -> (&RealmId, ResourceId) {
         (realm, clients::resource_id(id.as_str()))
     }

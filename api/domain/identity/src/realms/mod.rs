@@ -2,3 +2,4 @@
 
 pub mod applied_config;
 pub mod realm;
+pub mod realm_data;

@@ -24,6 +24,8 @@ use crate::users::user::PurgeProgress;
 
 /// The part of a transaction's 1024 mutations and 1024 KiB that one batch of clients may take.
 const CLIENT_BATCH_BUDGET: usize = 400;
+/// The most mutations that a client's record takes, with the indexes that have one entry for each client.
+const CLIENT_RECORD_COST: usize = 9;
 
 /// Gives a client's policies a new revision, so that every node compiles them again with current group names.
 pub(super) fn invalidate_compiled_policies(tx: &mut Tx<'_>, realm: &RealmId, client: &str) -> Result<(), AbortError> {
@@ -115,9 +117,11 @@ pub fn remove_references(
 }
 
 /// Estimates the mutations plus the KiB that writing a client takes. Each listed group or audience has an index entry
-/// and a set, and the record with its other indexes takes at most six mutations.
+/// and a set.
 fn estimate_write_cost(client: &Client) -> usize {
-    6 + 2 * (client.access_groups.len() + client.role_audiences.len()) + client.encoded_len().div_ceil(1024)
+    CLIENT_RECORD_COST
+        + 2 * (client.access_groups.len() + client.role_audiences.len())
+        + client.encoded_len().div_ceil(1024)
 }
 
 /// Removes a deleted group from the access groups of a batch of clients, each with its audit event. Any number of
@@ -132,7 +136,9 @@ pub(crate) fn remove_access_group(
         return Ok(PurgeProgress::Done);
     }
     let write_access = WriteAccess::from_verified_secret(realm, caller);
-    let clients = tx.all::<ClientsWithAccessGroup>(&(realm.clone(), group))?;
+    // So many clients exceed the budget, so the loop ends early unless the list is complete.
+    let limit = CLIENT_BATCH_BUDGET / CLIENT_RECORD_COST + 1;
+    let clients = tx.first::<ClientsWithAccessGroup>(&(realm.clone(), group), limit)?;
     let mut cost = 0;
     for (position, client) in clients.iter().enumerate() {
         cost += estimate_write_cost(&client.row);

@@ -24,7 +24,7 @@ use crate::tokens::scope_policy::{PolicyRule, UserSelector};
 use crate::tokens::token::pairwise;
 use crate::tokens::{custom_claim, scope_policy};
 use crate::users::admin_role::RoleHolder;
-use crate::users::app_role::{AssignmentsOfGroups, CatalogueCache, RoleCatalogues, RoleName, effective};
+use crate::users::app_role::{CatalogueCache, RoleCatalogues, RoleName, effective};
 use crate::users::organisation::{OrganisationBySource, Organisations};
 use crate::users::{group, identity_source, organisation, user};
 
@@ -280,9 +280,8 @@ fn find_by_target(read: &impl Read, realm: &RealmId, target: &ReferenceTarget) -
                     }
                 }
             }
-            for assignment in view.all::<AssignmentsOfGroups>(&AssignmentsOfGroups::prefix(realm))? {
+            for assignment in effective::list_group_assignments(view, realm, role)? {
                 if let RoleHolder::Group(id) = assignment.key.1
-                    && assignment.key.2 == *role
                     && Some(assignment.row.created_revision) == created_revision
                 {
                     add(

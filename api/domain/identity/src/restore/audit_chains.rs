@@ -4,15 +4,15 @@ use raft_store_core::audit::StoredEvent;
 use raft_store_core::{AbortError, AuditChain, View};
 
 use super::collect_revocations::{RawAuditEvent, collect_revocations};
+use super::deleted_realms::list_intact;
 use super::revocation::Revocations;
 use crate::events::audit;
-use crate::realms::realm;
 
 /// The number of audit events read at a time.
 const PAGE_SIZE: usize = 1000;
 
 /// Returns the events of one chain after the restore point, and whether some of them have been pruned.
-fn load_events(
+pub(super) fn load_events(
     restore_point: &View<'_>,
     last: &View<'_>,
     chain: &AuditChain,
@@ -34,12 +34,12 @@ fn load_events(
 }
 
 /// Runs [`collect_revocations`] on the audit chains of the cluster and of each realm that exists at the restore
-/// point.
+/// point and has not been purged since.
 ///
 /// # Errors
 /// When storage fails, or an event is malformed.
 pub fn revocations_since(restore_point: &View<'_>, last: &View<'_>) -> Result<Revocations, AbortError> {
-    let realms = realm::list(restore_point)?.into_iter().map(|realm| AuditChain::Realm(realm.key.to_string()));
+    let realms = list_intact(restore_point, last)?.into_iter().map(|realm| AuditChain::Realm(realm.key.to_string()));
     let chains: Vec<AuditChain> = [AuditChain::Cluster].into_iter().chain(realms).collect();
     let mut all_events = Vec::new();
     let mut incomplete = Vec::new();

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use raft_store_core::{AbortError, Read, Revision, Timestamp, View};
 use serde_json::Value;
 
+use super::deleted_realms::list_intact;
 use super::distrusted_credentials::{NewWorkloadBinding, PasswordReset};
 use super::lost_access::{LostAccess, find_invalidated_invitations, find_losses, is_invitation_invalidated};
 use super::reapply::{is_role_deleted, lost_includes, removals_to_reapply};
@@ -308,7 +309,8 @@ impl<'a> RevocationCollector<'a> {
         if let Some((name, id)) = self.realms.get_key_value(chain) {
             return Ok((Arc::clone(name), id.clone()));
         }
-        let id = RealmId::parse(chain).ok().map(|id| realm::get(self.restore_point, &id)).transpose()?.flatten();
+        let id = RealmId::parse(chain).ok().map(|id| realm::get_recoverable(self.restore_point, &id));
+        let id = id.transpose()?.flatten();
         let name = Arc::<str>::from(chain);
         let id = id.map(|realm| realm.key);
         self.realms.insert(Arc::clone(&name), id.clone());
@@ -402,7 +404,7 @@ impl<'a> RevocationCollector<'a> {
                 self.add_losses(&realm, find_losses(self.restore_point, self.last_state, &realm)?)?;
             }
         }
-        for realm in realm::list(self.restore_point)? {
+        for realm in list_intact(self.restore_point, self.last_state)? {
             // A registration consumes an invitation without an event that refers to it.
             self.add_losses(
                 &realm.key,

@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 
 use raft_store_core::{AbortError, Key, KeyReader, Read as _, StoredRecord, Table, View};
 
+use super::deleted_realms::list_purged;
 use super::paged_scan::PagedScan;
 use crate::ids::RealmId;
 
@@ -43,7 +44,8 @@ impl<'a, T: Table> PeekableTable<'a, T> {
     }
 }
 
-/// Calls `visit` for each changed record, in key order. Reads the table once in each state.
+/// Calls `visit` for each changed record, in key order. Reads the table once in each state. The records of realms
+/// that a purge has reached in either state are skipped.
 pub(super) fn for_each_change<T: Table>(
     restore_point: &View<'_>,
     last: &View<'_>,
@@ -52,6 +54,11 @@ pub(super) fn for_each_change<T: Table>(
     if restore_point.revision() == last.revision() {
         return Ok(());
     }
+    let purged = list_purged(restore_point, last)?;
+    let mut report = |change: RowChange<T>| {
+        let is_purged = !purged.is_empty() && realm_of(&change.key.to_bytes()).is_some_and(|id| purged.contains(&id));
+        if is_purged { Ok(()) } else { visit(change) }
+    };
     let mut old = PeekableTable::<T>::new(restore_point);
     let mut new = PeekableTable::<T>::new(last);
     loop {
@@ -66,9 +73,9 @@ pub(super) fn for_each_change<T: Table>(
         match (before, after) {
             (Some(before), Some(after)) if before.revision == after.revision => {}
             (Some(before), after) => {
-                visit(RowChange { key: before.key, before: Some(before.row), after: after.map(|after| after.row) })?;
+                report(RowChange { key: before.key, before: Some(before.row), after: after.map(|after| after.row) })?;
             }
-            (None, Some(after)) => visit(RowChange { key: after.key, before: None, after: Some(after.row) })?,
+            (None, Some(after)) => report(RowChange { key: after.key, before: None, after: Some(after.row) })?,
             (None, None) => return Ok(()),
         }
     }

@@ -27,7 +27,7 @@ pub struct ExtractOmissions {
 /// When storage fails.
 pub fn extract_omissions(view: &View<'_>) -> Result<BTreeMap<String, ExtractOmissions>, AbortError> {
     let mut by_realm = BTreeMap::new();
-    for realm in realm::list(view)? {
+    for realm in realm::list_recoverable(view)? {
         let mut omissions = ExtractOmissions::default();
         for table in LIFECYCLES {
             let action = table.on_extract();

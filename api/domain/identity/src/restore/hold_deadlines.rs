@@ -13,6 +13,7 @@ use crate::RecordKey;
 use crate::clients::client::registration::{ClientRegistration, IDLE_LIFETIME_MS, Registrations};
 use crate::ids::{RealmId, UserId};
 use crate::lifecycle::expiry;
+use crate::realms::realm;
 use crate::users::access_review::{AccessReview, AccessReviews};
 use crate::users::admin_role::{self, RoleHolder};
 use crate::users::app_role;
@@ -103,7 +104,13 @@ fn plan_end_times(states: &StateComparison<'_>, mut scanner: EndTimeScanner<'_>)
         let mut expired = Vec::new();
         for date in batch {
             let (realm, user) = date.user();
-            if !has_role(states.restore_point, realm, user)? {
+            if !states.is_intact(realm) {
+                // The last state shows neither an expiry nor an extension.
+                let is_recoverable = realm::get_recoverable(states.restore_point, realm)?.is_some();
+                if is_recoverable && !has_role(states.restore_point, realm, user)? {
+                    step.push(date);
+                }
+            } else if !has_role(states.restore_point, realm, user)? {
                 hold_plan.restrictions.extend(report_expiry(states, &date)?);
                 expired.extend(find_expired_account(states.last_state, &date)?);
                 step.push(date);

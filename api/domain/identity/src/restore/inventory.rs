@@ -1,8 +1,9 @@
 //! Counts the records of a restored state, and checks their referential integrity.
 
-use raft_store_core::{AbortError, Index as _, Read as _, StoredRecord, View};
+use raft_store_core::{AbortError, Index as _, Key as _, Read as _, StoredRecord, Table, View};
 use serde::Serialize;
 
+use super::diff::realm_of;
 use super::paged_scan::PagedScan;
 use crate::RecordKey as _;
 use crate::clients::client::Clients;
@@ -22,7 +23,7 @@ const MAX_ERRORS: usize = 20;
 /// The record counts of a state, and the inconsistencies found in it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Inventory {
-    /// The number of realms.
+    /// The number of realms, including deleted ones that can be recovered.
     pub realms: u64,
     /// The number of users in all realms.
     #[serde(rename = "people")]
@@ -53,7 +54,7 @@ impl Inventory {
 /// When storage fails.
 pub fn build_inventory(view: &View<'_>) -> Result<Inventory, AbortError> {
     let mut report = Inventory::default();
-    for realm in realm::list(view)? {
+    for realm in realm::list_recoverable(view)? {
         report.realms += 1;
         let alg = realm.row.access_token_alg()?;
         let mut has_active_key = false;
@@ -70,7 +71,7 @@ pub fn build_inventory(view: &View<'_>) -> Result<Inventory, AbortError> {
         check_realm_exists(view, vo.realm_id(), &mut report, || format!("VO {}", vo.key.1))?;
     }
     let mut clients = PagedScan::<Clients>::new();
-    while let Some(page) = clients.next_page(view)? {
+    while let Some(page) = next_page(&mut clients, view)? {
         for client in page {
             report.clients += 1;
             let (realm_id, id) = &client.key;
@@ -78,7 +79,7 @@ pub fn build_inventory(view: &View<'_>) -> Result<Inventory, AbortError> {
         }
     }
     let mut owners = PagedScan::<ClientOwners>::new();
-    while let Some(page) = owners.next_page(view)? {
+    while let Some(page) = next_page(&mut owners, view)? {
         for StoredRecord { key: (realm_id, client, user), .. } in page {
             let user_exists = view.get::<Users>(&(realm_id.clone(), user))?.is_some();
             if !user_exists || view.get::<Clients>(&(realm_id.clone(), client.clone()))?.is_none() {
@@ -93,13 +94,22 @@ pub fn build_inventory(view: &View<'_>) -> Result<Inventory, AbortError> {
     Ok(report)
 }
 
+/// Returns the next page without the records of realms that are being purged, whose references may be broken.
+fn next_page<T: Table>(scan: &mut PagedScan<T>, view: &View<'_>) -> Result<Option<Vec<StoredRecord<T>>>, AbortError> {
+    let Some(mut page) = scan.next_page(view)? else { return Ok(None) };
+    for purging in realm::list_deleted(view)?.iter().filter(|deleted| deleted.row.is_purging()) {
+        page.retain(|record| realm_of(&record.key.to_bytes()).as_ref() != Some(&purging.key));
+    }
+    Ok(Some(page))
+}
+
 fn check_realm_exists(
     view: &View<'_>,
     id: &RealmId,
     report: &mut Inventory,
     description: impl Fn() -> String,
 ) -> Result<(), AbortError> {
-    if realm::get(view, id)?.is_none() {
+    if view.get::<realm::Realms>(id)?.is_none() {
         report.add_error(|| format!("{} belongs to realm {id}, which does not exist", description()));
     }
     Ok(())
@@ -107,7 +117,7 @@ fn check_realm_exists(
 
 fn check_users(view: &View<'_>, report: &mut Inventory) -> Result<(), AbortError> {
     let mut users = PagedScan::<Users>::new();
-    while let Some(page) = users.next_page(view)? {
+    while let Some(page) = next_page(&mut users, view)? {
         for user in page {
             report.users += 1;
             let (realm_id, id) = &user.key;
@@ -124,7 +134,7 @@ fn check_users(view: &View<'_>, report: &mut Inventory) -> Result<(), AbortError
 
 fn check_groups(view: &View<'_>, report: &mut Inventory) -> Result<(), AbortError> {
     let mut groups = PagedScan::<Groups>::new();
-    while let Some(page) = groups.next_page(view)? {
+    while let Some(page) = next_page(&mut groups, view)? {
         for record in page {
             report.groups += 1;
             let (realm_id, id) = &record.key;
@@ -137,7 +147,7 @@ fn check_groups(view: &View<'_>, report: &mut Inventory) -> Result<(), AbortErro
         }
     }
     let mut memberships = PagedScan::<Memberships>::new();
-    while let Some(page) = memberships.next_page(view)? {
+    while let Some(page) = next_page(&mut memberships, view)? {
         for record in page {
             report.memberships += 1;
             let (realm_id, user, group) = record.key;
@@ -145,7 +155,7 @@ fn check_groups(view: &View<'_>, report: &mut Inventory) -> Result<(), AbortErro
         }
     }
     let mut roles = PagedScan::<RoleGrants>::new();
-    while let Some(page) = roles.next_page(view)? {
+    while let Some(page) = next_page(&mut roles, view)? {
         for record in page {
             let (realm_id, holder, role) = record.key;
             let holder_exists = match holder {
@@ -163,7 +173,7 @@ fn check_groups(view: &View<'_>, report: &mut Inventory) -> Result<(), AbortErro
         }
     }
     let mut managers = PagedScan::<GroupManagers>::new();
-    while let Some(page) = managers.next_page(view)? {
+    while let Some(page) = next_page(&mut managers, view)? {
         for record in page {
             let (realm_id, group, user) = record.key;
             check_user_and_group_exist(view, report, "a manager", &realm_id, user, group)?;

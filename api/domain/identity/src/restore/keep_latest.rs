@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, AuditChain, Key as _, Read as _, Table, View};
 
+use super::deleted_realms::list_intact;
 use super::diff::{for_each_change, realm_of};
 use super::refresh_tokens::{UsedFamilyScanner, copy_refresh_families};
 use super::retention::keep_longer_retention;
@@ -14,7 +15,6 @@ use crate::ids::RealmId;
 use crate::lifecycle::certificate_request::CertificateRequests;
 use crate::lifecycle::deletion_request::DeletionRequests;
 use crate::lifecycle::erasure;
-use crate::realms::realm;
 use crate::users::user;
 
 /// The number of records that one transaction writes. Each record uses a few of the mutations that a transaction may
@@ -23,8 +23,9 @@ const BATCH_SIZE: usize = 50;
 
 type StepsResult<'a> = Result<Vec<RestoreStep<'a>>, AbortError>;
 
-fn realm_ids(restore_point: &View<'_>) -> Result<BTreeSet<RealmId>, AbortError> {
-    Ok(realm::list(restore_point)?.into_iter().map(|realm| realm.key).collect())
+/// Returns the realms whose records may be copied from the last state.
+fn realm_ids(restore_point: &View<'_>, last: &View<'_>) -> Result<BTreeSet<RealmId>, AbortError> {
+    Ok(list_intact(restore_point, last)?.into_iter().map(|realm| realm.key).collect())
 }
 
 /// Returns the steps that write these records.
@@ -43,7 +44,7 @@ pub(super) fn put_steps<T: Table>(records: &[(T::Key, T::Row)]) -> Vec<RestoreSt
 
 /// Copies the records that were written after the restore point, in the realms that exist at that point.
 pub(super) fn copy_records<'a, T: Table>(restore_point: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
-    let realms = realm_ids(restore_point)?;
+    let realms = realm_ids(restore_point, last)?;
     let mut records = Vec::new();
     for_each_change::<T>(restore_point, last, |change| {
         if realm_of(&change.key.to_bytes()).is_some_and(|realm| realms.contains(&realm)) {
@@ -122,7 +123,9 @@ pub(crate) fn copy_scim_groups<'a>(restore_point: &View<'_>, last: &'a View<'a>)
     if restore_point.level() < ProvisionedGroups::SINCE {
         return Ok(Vec::new());
     }
-    for target in restore_point.scan::<Subscriptions>(&(), None, usize::MAX)? {
+    let realms = realm_ids(restore_point, last)?;
+    let targets = restore_point.scan::<Subscriptions>(&(), None, usize::MAX)?;
+    for target in targets.into_iter().filter(|target| realms.contains(&target.key.0)) {
         let ledger = (target.key.0.clone(), subscription::provisioning_key(&target));
         for mut group in last.scan::<ProvisionedGroups>(&ledger, None, usize::MAX)? {
             group.row.lost_in_restore |= target.row.groups.iter().all(|selected| *selected != group.key.2.0);
@@ -135,20 +138,20 @@ pub(crate) fn copy_scim_groups<'a>(restore_point: &View<'_>, last: &'a View<'a>)
 /// Returns a [`copy_signing_keys`] step for each realm.
 pub(crate) fn plan_signing_keys<'a>(restore_point: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
     let build_step = |realm| -> RestoreStep<'a> { Box::new(move |tx| copy_signing_keys(tx, last, &realm).map(drop)) };
-    Ok(realm_ids(restore_point)?.into_iter().map(build_step).collect())
+    Ok(realm_ids(restore_point, last)?.into_iter().map(build_step).collect())
 }
 
 /// Returns a [`copy_vo_signers`] step for each realm.
 pub(crate) fn plan_vo_signers<'a>(restore_point: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
     let build_step = |realm| -> RestoreStep<'a> { Box::new(move |tx| copy_vo_signers(tx, last, &realm)) };
-    Ok(realm_ids(restore_point)?.into_iter().map(build_step).collect())
+    Ok(realm_ids(restore_point, last)?.into_iter().map(build_step).collect())
 }
 
 /// Returns a [`keep_longer_retention`] step for the cluster's audit chain and for each realm's.
 pub(crate) fn plan_retentions<'a>(restore_point: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
     let build_step =
         |chain| -> RestoreStep<'a> { Box::new(move |tx| keep_longer_retention(tx, last, &chain).map(drop)) };
-    let realms = realm_ids(restore_point)?.into_iter().map(|realm| AuditChain::Realm(realm.to_string()));
+    let realms = realm_ids(restore_point, last)?.into_iter().map(|realm| AuditChain::Realm(realm.to_string()));
     Ok([AuditChain::Cluster].into_iter().chain(realms).map(build_step).collect())
 }
 
@@ -165,7 +168,7 @@ pub(crate) fn plan_refresh_families<'a>(restore_point: &View<'_>, last: &'a View
 /// Returns the steps that reapply the erasure of users who were erased after the restore point.
 pub(crate) fn plan_erasures<'a>(restore_point: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
     let mut steps = Vec::<RestoreStep<'a>>::new();
-    for realm in realm_ids(restore_point)? {
+    for realm in realm_ids(restore_point, last)? {
         for erased in erasure::list_erased_since(restore_point, last, &realm)? {
             steps.push(Box::new(move |tx| erasure::erase_again(tx, &erased)));
         }

@@ -33,6 +33,7 @@
 mod audit_chains;
 mod begin;
 mod collect_revocations;
+mod deleted_realms;
 mod diff;
 mod distrusted_credentials;
 mod end_time_record;
@@ -68,6 +69,8 @@ mod user_tokens;
 #[cfg(test)]
 mod credentials_test;
 #[cfg(test)]
+mod deleted_realms_test;
+#[cfg(test)]
 mod end_times_test;
 #[cfg(test)]
 mod incarnation_test;
@@ -75,6 +78,8 @@ mod incarnation_test;
 mod inventory_test;
 #[cfg(test)]
 mod plan_test;
+#[cfg(test)]
+mod realm_issuer_test;
 #[cfg(test)]
 mod reapply_test;
 #[cfg(test)]
@@ -91,6 +96,7 @@ mod workload_issuers_test;
 pub use audit_chains::revocations_since;
 pub use begin::{RestoreInfo, begin_incarnation};
 pub use collect_revocations::{RawAuditEvent, RevocationCollector, collect_revocations};
+pub use deleted_realms::DeletedRealm;
 pub use end_time_record::{HeldDatesOfUser, HeldEndTime, HeldEndTimes};
 pub(crate) use end_time_record::{delete_held_date, purge as purge_held};
 pub use end_time_search::{EndTimeScanner, FutureEndTime, hold_end_times};

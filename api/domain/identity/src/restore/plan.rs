@@ -3,6 +3,7 @@
 use raft_store_core::{AbortError, View};
 
 use super::begin::{RestoreInfo, begin_incarnation, record_in_realm};
+use super::deleted_realms::{self, DeletedRealm};
 use super::reapply::reapply_revocation_with;
 use super::restriction::{self, Restriction, StateComparison};
 use super::revocation::Revocations;
@@ -32,6 +33,8 @@ pub struct RestorePlan {
     pub kept_latest_tables: Vec<&'static str>,
     /// The names of the tables with records that the restore invalidates.
     pub invalidated_tables: Vec<&'static str>,
+    /// The realms that are restored as deleted.
+    pub deleted_realms: Vec<DeletedRealm>,
     hold_steps: Vec<RestoreStep<'static>>,
 }
 
@@ -47,6 +50,8 @@ impl RestorePlan {
         reverted_restrictions.extend(revocations.histories.hidden_restrictions(&comparison, &revocations)?);
         reverted_restrictions.extend(restriction::list_removed_credentials(&comparison, &revocations)?);
         reverted_restrictions.extend(restriction::clients::list_credential_conflicts(&comparison, &revocations)?);
+        let deleted_realms = deleted_realms::list_deleted(restore_point, last)?;
+        reverted_restrictions.extend(deleted_realms.iter().filter_map(DeletedRealm::to_restriction));
         let mut held_deadlines = Vec::new();
         let mut kept_latest_tables = Vec::new();
         let mut invalidated_tables = Vec::new();
@@ -86,6 +91,7 @@ impl RestorePlan {
             held_deadlines,
             kept_latest_tables,
             invalidated_tables,
+            deleted_realms,
             hold_steps,
         })
     }
@@ -102,7 +108,7 @@ impl RestorePlan {
         restored: &'a RestoreInfo,
     ) -> Result<Vec<RestoreStep<'a>>, AbortError> {
         let mut steps: Vec<RestoreStep<'a>> = vec![Box::new(|tx| begin_incarnation(tx, restored))];
-        for realm in realm::list(restore_point)? {
+        for realm in realm::list_recoverable(restore_point)? {
             steps.push(Box::new(move |tx| record_in_realm(tx, &realm.key, restored)));
         }
         for action in LIFECYCLES.iter().flat_map(|table| table.on_restore()) {
@@ -117,6 +123,9 @@ impl RestorePlan {
         for revocation in self.revocations.iter() {
             let copies_credentials = !self.revocations.distrusted_credentials.contains(revocation);
             steps.push(Box::new(move |tx| reapply_revocation_with(tx, last, revocation, copies_credentials).map(drop)));
+        }
+        for deleted in &self.deleted_realms {
+            steps.push(deleted.to_step(&restored.operator));
         }
         steps.extend(restriction::store_steps(restored.incarnation, &self.reverted_restrictions));
         Ok(steps)

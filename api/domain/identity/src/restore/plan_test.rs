@@ -121,7 +121,7 @@ fn a_self_registered_client_that_was_used_since_is_not_removed_as_unused() {
     last.commit(|tx| assert!(registration::record_use(tx, &realm, &key.1).unwrap()));
     let new = restore(&restore_point, &last, find_revocations(&restore_point, &last));
     new.advance_seconds(2);
-    assert_eq!(new.store.with_view(registration::list_expired).unwrap(), []);
+    assert_eq!(new.store.with_view(|view| registration::list_expired(view, &vo(), 10)).unwrap(), []);
 }
 
 #[test]

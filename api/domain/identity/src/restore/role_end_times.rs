@@ -157,7 +157,8 @@ pub(super) fn plan_extended_roles(states: &StateComparison<'_>) -> Result<HoldPl
     let mut hold_plan = HoldPlan::default();
     let mut roles = PagedScan::<RoleGrants>::new();
     while let Some(page) = roles.next_page(states.restore_point)? {
-        for StoredRecord { key, row, .. } in page.into_iter().filter(|grant| grant.row.expires_ms != 0) {
+        let expiring = page.into_iter().filter(|grant| grant.row.expires_ms != 0);
+        for StoredRecord { key, row, .. } in expiring.filter(|grant| states.is_intact(&grant.key.0)) {
             let newest_ms = match key.1 {
                 RoleHolder::User(id) if admin_role::has_permanently(states.last_state, &key.0, key.2, id)? => Some(0),
                 _ => states.last_state.get::<RoleGrants>(&key)?.map(|newest| newest.row.expires_ms),
@@ -175,7 +176,8 @@ pub(super) fn plan_extended_app_roles(states: &StateComparison<'_>) -> Result<Ho
     let mut hold_plan = HoldPlan::default();
     let mut roles = PagedScan::<RoleAssignments>::new();
     while let Some(page) = roles.next_page(states.restore_point)? {
-        for StoredRecord { key, row, .. } in page.into_iter().filter(|assignment| assignment.row.expires_ms != 0) {
+        let expiring = page.into_iter().filter(|assignment| assignment.row.expires_ms != 0);
+        for StoredRecord { key, row, .. } in expiring.filter(|assignment| states.is_intact(&assignment.key.0)) {
             // A role that was deleted and defined again, or granted again for a later period, was not extended.
             let starts_ms = row.starts_ms.max(states.last_state.now().0);
             let newest = states.last_state.get::<RoleAssignments>(&key)?;

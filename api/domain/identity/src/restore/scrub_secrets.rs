@@ -48,7 +48,7 @@ pub fn generate_realm_secrets(
         fill_random(&mut client_secret_key);
         Ok(GeneratedRealmSecrets { realm: realm.key, keys, client_secret_key })
     };
-    Ok(realm::list(view)?.into_iter().map(generate_secrets).collect())
+    Ok(realm::list_recoverable(view)?.into_iter().map(generate_secrets).collect())
 }
 
 /// Stores a realm's new keys and secret.

@@ -14,7 +14,7 @@ use crate::tokens::keys::KeyCache;
 pub fn check_signing(view: &View<'_>) -> Result<Vec<String>, AbortError> {
     let keys = KeyCache::new();
     let mut errors = Vec::new();
-    for realm in realm::list(view)? {
+    for realm in realm::list_recoverable(view)? {
         if let Err(reason) = sign_and_verify(view, &keys, &realm)? {
             errors.push(format!("realm {}: {reason}", realm.key));
         }

@@ -49,7 +49,7 @@ pub(super) fn copy_vo_signers(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId
 pub(super) fn copy_without_audit(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<bool, AbortError> {
     let mut latest_keys = keys::list(last, realm)?;
     // Without any key the realm could not issue tokens.
-    if latest_keys.is_empty() || realm::get(tx, realm)?.is_none() {
+    if latest_keys.is_empty() || realm::get_recoverable(tx, realm)?.is_none() {
         return Ok(false);
     }
     let kids: BTreeSet<_> = latest_keys.iter().map(|key| key.key.1.clone()).collect();

@@ -4,6 +4,7 @@ pub mod fold;
 pub mod mailbox;
 mod multiline;
 pub mod user_agent;
+pub(crate) mod uuids;
 
 pub use multiline::normalise_multiline;
 

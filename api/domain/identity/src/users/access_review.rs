@@ -4,6 +4,7 @@
 use raft_store_core::{ClusterLevel, Table, TableId, Timestamp};
 
 use crate::ids::RealmId;
+use crate::mentions::MentionIndex;
 use crate::tables;
 use crate::users::admin_role::RoleHolder;
 
@@ -99,7 +100,7 @@ pub struct ReviewItems;
 impl Table for ReviewItems {
     type Key = (RealmId, u64, RoleHolder, String);
     type Row = ReviewItem;
-    type Indexes = ();
+    type Indexes = (MentionIndex<Self>,);
     type Sets = ();
     const ID: TableId = tables::REVIEW_ITEMS;
     const NAME: &'static str = "items of review campaigns";

@@ -6,7 +6,7 @@ use woad_authorization::report::{self, ReportTable};
 use woad_http::Problem;
 use woad_identity::tokens::scope_policy::PolicyId;
 
-use super::reports::build_page;
+use super::reports::{build_page, load_lists};
 use crate::call::{AdminCall, bad_request};
 use crate::scope_policies::parse_fields;
 
@@ -18,6 +18,7 @@ pub(super) async fn dry_run_scope_policy(
     if removed_policy_id.is_none() && added_policy.is_none() {
         return Err(bad_request("Specify a policy in `with`, a policy ID in `without`, or both"));
     }
+    let lists = load_lists(&call).await?;
     let started = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let new =
@@ -28,8 +29,11 @@ pub(super) async fn dry_run_scope_policy(
             removed_policy_id.map(PolicyId),
             new.as_ref(),
             call.query_param("after"),
+            lists.as_ref(),
             &call.caller,
         )?)
     });
-    build_page(&call, started.await?).await
+    let started = started.await?;
+    drop(lists);
+    build_page(&call, started).await
 }

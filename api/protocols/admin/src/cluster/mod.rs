@@ -2,6 +2,7 @@
 
 pub(crate) mod binaries;
 pub(crate) mod broadcast;
+pub(crate) mod compaction;
 pub(crate) mod consistency;
 pub(crate) mod init;
 pub(crate) mod join;

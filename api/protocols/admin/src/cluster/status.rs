@@ -3,7 +3,7 @@
 use axum::Json;
 use raft_store_core::cluster::DiskSpace;
 use raft_store_core::health::{ClusterHealth, HealthFinding};
-use raft_store_core::{AbortError, Freshness, StoredRecord, View};
+use raft_store_core::{AbortError, Freshness, Read as _, StoredRecord, View};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::backup::BackupStatus;
@@ -140,6 +140,9 @@ pub(crate) struct ClusterStatusView {
     /// The realms that browsers cannot reach at the port where this node requests a client certificate.
     #[serde(rename = "without_certificates")]
     unreachable_certificate_logins: Vec<UnreachableCertificateLoginView>,
+    /// The deleted realms that still exist long after their purge time; omitted if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    overdue_purges: Vec<String>,
     /// The status of scheduled backups; null if there is no schedule or its status is not known yet.
     backups: Option<BackupStatus>,
 }
@@ -161,6 +164,12 @@ fn find_unreachable_certificate_logins(
     Ok(realm::list(view)?.iter().filter_map(check_realm).collect())
 }
 
+fn list_overdue_purges(view: &View<'_>) -> Result<Vec<String>, AbortError> {
+    let is_overdue =
+        |realm: &StoredRecord<Realms>| realm.row.deletion.is_some_and(|state| state.is_overdue(view.now()));
+    Ok(realm::list_deleted(view)?.into_iter().filter(is_overdue).map(|realm| realm.key.to_string()).collect())
+}
+
 /// Handles `GET /v1/cluster`.
 pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatusView>, Problem> {
     let status = call.node()?.control.status();
@@ -170,6 +179,7 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatusView>, Pro
     let reverted = call.read_at(Freshness::Local, |view| Ok(restore::count_reverted(view, MAX_COUNTED)?)).await;
     let without_certificates =
         call.read_at(Freshness::Local, |view| Ok(find_unreachable_certificate_logins(&call, view)?)).await;
+    let overdue_purges = call.read_at(Freshness::Local, |view| Ok(list_overdue_purges(view)?)).await;
     let members = status.members.into_iter().map(|member| ClusterMemberView {
         id: member.id.0,
         peer_address: member.peer_address,
@@ -218,6 +228,7 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatusView>, Pro
         held_end_times,
         reverted_restrictions: reverted.unwrap_or_default(),
         unreachable_certificate_logins: without_certificates.unwrap_or_default(),
+        overdue_purges: overdue_purges.unwrap_or_default(),
         backups: call.node()?.backups.as_ref().and_then(|backups| backups.status()),
     }))
 }

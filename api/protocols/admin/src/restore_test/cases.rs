@@ -142,7 +142,8 @@ vo.delete | DELETE /vos/desk | /vos 15001 | VO desk: deleted
 pub(super) const EVENTS_TESTED_IN_DOMAIN: &str = "app_role.turn_down group_request.refuse invitation.turn_down
     audit.erase client.end_tokens client.expire client.remove_owner client.rotate_secret client.set_token
     code.reuse consent.give consent.remove device_code.reuse idm.sync invitation.accept invitation.allow invitation.send_again
-    realm.end_tokens refresh.reuse refresh.revoke registration.offer registration.refuse registration.send_again rules.ask_again
+    realm.end_tokens realm.retire_issuer realm.set_issuer
+    refresh.reuse refresh.revoke registration.offer registration.refuse registration.send_again rules.ask_again
     rules.touch rules.update settings.roll_back settings.update token.revoke user.add_factor user.end_access user.remove_factor
     user.remove_password user.set_password user.use_recovery_code";
 

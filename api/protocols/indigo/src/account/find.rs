@@ -1,10 +1,12 @@
 //! `GET /iam/account/find/…`: finds users by one exact value, and returns a SCIM list.
 
+use std::sync::Arc;
+
 use axum::Json;
 use raft_store_core::{AbortError, StoredRecord, View};
 use woad_http::IamError;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::listing::{RealmLists, SearchResults};
+use woad_identity::listing::{RealmLists, RowSelection, SearchResults};
 use woad_identity::transaction_step::HandlerError;
 use woad_identity::users::user::{Authority, DistinguishedName, Users};
 use woad_identity::{GroupId, RecordKey as _, UserId};
@@ -112,7 +114,7 @@ async fn find_by_authority(call: IamCall) -> UserListResult {
     find_page(&call, page, |access, lists| match (text, &manager) {
         ("admin", _) => Ok(lists.users_with_authority(Authority::Administrator, page.range())),
         ("reader", _) => Ok(lists.users_with_authority(Authority::Reader, page.range())),
-        ("user", _) => Ok(lists.search_users_excluding(&[], "", page.range())),
+        ("user", _) => Ok(lists.search_users_excluding(&RowSelection::default(), "", page.range())),
         (_, Some(Ok(group))) => {
             let managers: Vec<_> = access.managers(*group)?.into_iter().map(|manager| manager.user_id().0).collect();
             Ok(lists.search_users_among(&managers, "", page.range()))
@@ -125,23 +127,25 @@ async fn find_by_authority(call: IamCall) -> UserListResult {
     .await
 }
 
-/// Returns the IDs of the members of the group in the path.
-fn load_member_ids(
+/// Selects the members of the group in the path.
+fn select_members(
     path: &GroupPath,
     access: ReadAccess<'_, View<'_>>,
-) -> Result<Vec<[u8; 16]>, HandlerError<IamError>> {
+    lists: &RealmLists,
+) -> Result<Arc<RowSelection>, HandlerError<IamError>> {
     let text = path.group.as_str();
     let group_not_found = || IamError::bad_request(format!("Group does not exist: {text}"));
     let group = GroupId::parse(text).map_err(|_| group_not_found())?;
     access.group(group)?.ok_or_else(group_not_found)?;
-    Ok(access.members(group, None, usize::MAX)?.into_iter().map(|member| member.user_id().0).collect())
+    Ok(lists.select_members(access, group)?)
 }
 
 async fn find_by_group(call: IamCall<(), GroupPath>) -> UserListResult {
     let page = PageRange::parse_strict(&call, INVALID_REQUEST)?;
     let text = call.param("filter").unwrap_or_default();
     find_page(&call, page, |access, lists| {
-        Ok(lists.search_users_among(&load_member_ids(&call.path, access)?, text, page.range()))
+        let members = select_members(&call.path, access, lists)?;
+        Ok(lists.search_selected_users(&members, text, page.range()))
     })
     .await
 }
@@ -150,7 +154,8 @@ async fn find_not_in_group(call: IamCall<(), GroupPath>) -> UserListResult {
     let page = PageRange::parse_strict(&call, INVALID_REQUEST)?;
     let text = call.param("filter").unwrap_or_default();
     find_page(&call, page, |access, lists| {
-        Ok(lists.search_users_excluding(&load_member_ids(&call.path, access)?, text, page.range()))
+        let members = select_members(&call.path, access, lists)?;
+        Ok(lists.search_users_excluding(&members, text, page.range()))
     })
     .await
 }

@@ -4,7 +4,8 @@ use axum::Json;
 use raft_store_core::{AbortError, StoredRecord, View};
 use woad_http::IamError;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::clients::client::{ClientOrder, ClientSearch, Clients, MAX_PAGE, SearchField};
+use woad_identity::clients::client::{Clients, MAX_PAGE};
+use woad_identity::listing::{ClientOrder, ClientSearch, SearchField};
 use woad_identity::{ClientId, UserId};
 
 use super::view::ClientView;
@@ -75,16 +76,14 @@ pub(super) async fn search_page(
     page: PageRange,
     search: &ClientSearch,
 ) -> Result<ListResponse<ClientView>, IamError> {
-    let matches = scan_clients(call, |_, client| Ok(search.match_client(&client))).await?;
-    let (total, matches) = page.slice(search.sorted_ids(matches));
-    let views = call.read(|view| {
-        let access = call.authorize_read(view, Permission::ReadClients)?;
+    let response = call.read_listings(Permission::ReadClients, |access, lists| {
+        let (total, ids) = lists.search_clients(search, page.range());
         let load = |id: ClientId| -> Result<Option<ClientView>, AbortError> {
             access.client(&id)?.map(|client| ClientView::from_client(&call.realm.row, &id, &client.row)).transpose()
         };
-        Ok(load_each(matches.clone(), load)?)
+        Ok(page.to_response(total, load_each(ids, load)?))
     });
-    Ok(page.to_response(total, views.await?))
+    response.await
 }
 
 async fn search_clients(call: IamCall) -> Result<Json<ListResponse<ClientView>>, IamError> {

@@ -334,8 +334,15 @@ impl AuthenticatedCall {
         &self,
         mut steps: impl FnMut(&mut Tx<'_>) -> Result<T, HandlerError<IamError>> + Send,
     ) -> Result<StoreResponse<T>, IamError> {
+        let mut run = |tx: &mut Tx<'_>| {
+            // Nothing else checks that the realm of an anonymous caller is still in service.
+            if self.caller.name().is_empty() {
+                self.load_realm(tx)?;
+            }
+            steps(tx)
+        };
         let result =
-            self.services.store.transact(&self.store_request(), |tx| transaction_step::run_all(tx, &mut steps)).await;
+            self.services.store.transact(&self.store_request(), |tx| transaction_step::run_all(tx, &mut run)).await;
         let result = result.map_err(|error| self.map_store_error(error))?;
         Ok(StoreResponse { value: result.value?, revision: result.revision, age: result.age })
     }

@@ -1,5 +1,7 @@
 //! `/iam/api/refresh-tokens`: lists and revokes the refresh tokens of a realm.
 
+use std::sync::atomic::{AtomicUsize, Ordering};
+
 use axum::Json;
 use raft_store_core::{AbortError, View};
 use woad_http::IamError;
@@ -16,6 +18,8 @@ use crate::path::IdPath;
 const TOO_MANY: &str = "refresh tokens, too many to list: specify a user with userId";
 /// Page size when the request has no `count`.
 const DEFAULT_PAGE_SIZE: i64 = 20;
+/// The number of active tokens up to which the total of a list is always exact.
+const MAX_EXACT_TOTAL: usize = 1_000;
 
 const PATH: &str = "/iam/api/refresh-tokens";
 const ITEM_PATH: &str = "/iam/api/refresh-tokens/{id}";
@@ -33,7 +37,10 @@ pub(super) fn add_operations(table: OperationTable) -> OperationTable {
 }
 
 /// Returns the grant IDs of all refresh tokens, filtered by the `userId` and `clientId` parameters if present.
-async fn find_grant_ids(call: &AuthenticatedCall) -> Result<Vec<GrantId>, IamError> {
+///
+/// Validating a grant takes about ten reads. Grants that follow both the page and the first [`MAX_EXACT_TOTAL`] active
+/// tokens only add to the total, so they are returned without validation.
+async fn find_grant_ids(call: &AuthenticatedCall, page: PageRange) -> Result<Vec<GrantId>, IamError> {
     let parameter = |name| call.param(name).filter(|value| !value.is_empty());
     let user = parameter("userId");
     let client = parameter("clientId");
@@ -51,18 +58,25 @@ async fn find_grant_ids(call: &AuthenticatedCall) -> Result<Vec<GrantId>, IamErr
     let load_page = |reader: ReadAccess<'_, View<'_>>, after: Option<&(_, GrantId)>| {
         reader.refresh_families(after.map(|(_, id)| *id), MAX_PAGE)
     };
+    let validation_limit = page.range().end.max(MAX_EXACT_TOTAL);
+    let active_count = AtomicUsize::new(0);
     call.scan_table::<RefreshFamilies, _>(Permission::ReadRealm, TOO_MANY, load_page, |reader, family| {
         if !matches_client(&family.row.grant()?.client_id) {
             return Ok(None);
         }
-        Ok(reader.active_refresh_token(family)?.map(|token| token.family.id()))
+        if active_count.load(Ordering::Relaxed) >= validation_limit {
+            return Ok(Some(family.id()));
+        }
+        let id = reader.active_refresh_token(family)?.map(|token| token.family.id());
+        active_count.fetch_add(usize::from(id.is_some()), Ordering::Relaxed);
+        Ok(id)
     })
     .await
 }
 
 async fn list(call: IamCall) -> Result<Json<ListResponse<RefreshTokenView>>, IamError> {
     let page = PageRange::parse_lenient(&call, DEFAULT_PAGE_SIZE)?;
-    let (total, ids) = page.slice(find_grant_ids(&call).await?);
+    let (total, ids) = page.slice(find_grant_ids(&call, page).await?);
     let views = call.read(|view| {
         let reader = call.authorize_read(view, Permission::ReadRealm)?;
         let load_view = |id| -> Result<Option<RefreshTokenView>, AbortError> {

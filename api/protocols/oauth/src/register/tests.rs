@@ -41,7 +41,8 @@ impl Fixture {
     /// Runs the leader's job that expires dynamically registered clients.
     fn expire_clients(&self) {
         loop {
-            let expired_clients = self.memory_store.with_view(registration::list_expired).unwrap();
+            let expired_clients =
+                self.memory_store.with_view(|view| registration::list_expired(view, &vo(), 10)).unwrap();
             if self.memory_store.run(|tx| registration::expire(tx, &expired_clients, &Caller::system())).unwrap() == 0 {
                 return;
             }

@@ -41,10 +41,7 @@ pub fn find_trusted_provider(
 ) -> Result<Option<TrustedProvider>, AbortError> {
     let claims = token.split('.').nth(1).and_then(|claims| BASE64_URL_SAFE_NO_PAD.decode(claims).ok());
     let issuer = claims.and_then(|claims| serde_json::from_slice::<IssuerClaim>(&claims).ok()).map(|claim| claim.iss);
-    let Some(issuer) = issuer.filter(|issuer| issuer.trim_end_matches('/') != realm.row.issuer.trim_end_matches('/'))
-    else {
-        return Ok(None);
-    };
+    let Some(issuer) = issuer.filter(|issuer| !realm.row.is_own_issuer(issuer)) else { return Ok(None) };
     let is_candidate =
         |source: &SourceConfig| source.is_on(source_setting::INTROSPECTION) && is_accepted_issuer(source, &issuer);
     let connector = SourceConnector::list_enabled(services, read, &realm.key, is_candidate)?.into_iter().next();

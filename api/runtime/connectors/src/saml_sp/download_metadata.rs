@@ -15,7 +15,7 @@ use woad_identity_sources::saml_sp::feeds::{self, FeedSetting};
 use woad_identity_sources::saml_sp::on_demand;
 use woad_identity_sources::source_setting;
 use woad_identity_sources::sync_runs;
-use woad_outgoing::{FetchError, OutgoingClient, RequestPurpose, TlsOverrides};
+use woad_outgoing::{FetchError, OutgoingClient, RequestPurpose, Requester, TlsOverrides};
 use woad_saml::metadata;
 
 use crate::connector::SourceConnector;
@@ -32,7 +32,8 @@ const CHANNEL_CAPACITY: usize = 4;
 impl SourceConnector {
     async fn stream_metadata(&self, url: &str, chunks: mpsc::Sender<Bytes>) -> Result<(), ConnectorError> {
         let trust = TlsOverrides { certificates: self.source().text(source_setting::CERTIFICATE), identity: "" };
-        Ok(self.outgoing()?.fetch_saml_metadata(RequestPurpose::Metadata, url, trust, chunks).await?)
+        let requester = Requester { purpose: RequestPurpose::Metadata, realm: Some(self.source().realm.as_str()) };
+        Ok(self.outgoing()?.fetch_saml_metadata(requester, url, trust, chunks).await?)
     }
 }
 
@@ -59,7 +60,7 @@ pub(super) async fn to_temp_file(connector: &SourceConnector, url: &str, dir: &P
 /// Downloads a document of at most `max_bytes`.
 pub(crate) async fn to_memory(
     outgoing: &OutgoingClient,
-    purpose: RequestPurpose,
+    requester: Requester<'_>,
     url: &str,
     certificates: &str,
     max_bytes: usize,
@@ -76,7 +77,7 @@ pub(crate) async fn to_memory(
         Ok(document)
     };
     let trust = TlsOverrides { certificates, identity: "" };
-    Ok(tokio::try_join!(outgoing.fetch_saml_metadata(purpose, url, trust, sender), reading)?.1)
+    Ok(tokio::try_join!(outgoing.fetch_saml_metadata(requester, url, trust, sender), reading)?.1)
 }
 
 async fn test_feed(

@@ -23,8 +23,8 @@ impl SourceConnector {
     async fn query_entity(&self, entity_id: &str) -> Result<Option<Vec<u8>>, ConnectorError> {
         let url = feeds::build_query_url(self.source(), entity_id).unwrap_or_default();
         let certificates = self.source().text(source_setting::CERTIFICATE);
-        match to_memory(self.outgoing()?, RequestPurpose::MetadataQueries, &url, certificates, MAX_RESPONSE_BYTES).await
-        {
+        let requester = RequestPurpose::MetadataQueries.into();
+        match to_memory(self.outgoing()?, requester, &url, certificates, MAX_RESPONSE_BYTES).await {
             Err(FetchError::Status(StatusCode::NOT_FOUND)) => Ok(None),
             result => Ok(Some(result?)),
         }

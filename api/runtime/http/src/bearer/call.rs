@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use raft_store_core::{AbortError, Freshness, Read, StoredRecord};
+use raft_store_core::{AbortError, Freshness, Read, StoredRecord, Timestamp};
 use woad_identity::Caller;
 use woad_identity::clients::client::Clients;
 use woad_identity::realms::realm::{self, Realms};
@@ -33,7 +33,7 @@ pub enum TokenLocation {
 /// The audience that a token must have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum AudienceRule {
-    /// The realm's issuer, WLCG's wildcard audience, or no audience at all.
+    /// An accepted issuer of the realm, WLCG's wildcard audience, or no audience at all.
     Realm,
     /// Any audience.
     Any,
@@ -65,7 +65,7 @@ impl VerifiedBearer {
             Ok(token) => token,
             Err(error) => return Ok(Err(TokenRejectionReason::Invalid(error))),
         };
-        if audience_rule == AudienceRule::Realm && !has_realm_audience(&token, realm) {
+        if audience_rule == AudienceRule::Realm && !has_realm_audience(&token, realm, read.now()) {
             return Ok(Err(TokenRejectionReason::WrongAudience));
         }
         if audience_rule == AudienceRule::Realm && token.is_pairwise() {
@@ -89,9 +89,10 @@ impl VerifiedBearer {
 }
 
 /// Returns whether the token's audience satisfies [`AudienceRule::Realm`].
-fn has_realm_audience(token: &VerifiedToken, realm: &StoredRecord<Realms>) -> bool {
+fn has_realm_audience(token: &VerifiedToken, realm: &StoredRecord<Realms>, now: Timestamp) -> bool {
     let audiences = token.claims.aud.as_ref().map_or(&[][..], |aud| aud.values());
-    audiences.is_empty() || audiences.iter().any(|aud| *aud == realm.row.issuer || aud == WLCG_ANY_AUDIENCE)
+    let is_issuer = |aud: &str| realm.row.accepted_issuers(now).any(|issuer| issuer == aud);
+    audiences.is_empty() || audiences.iter().any(|aud| is_issuer(aud) || aud == WLCG_ANY_AUDIENCE)
 }
 
 /// The reason why a token is rejected. It is only logged.

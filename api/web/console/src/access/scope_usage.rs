@@ -1,12 +1,8 @@
 //! Lists the policies, clients and claims that use a scope, before it is deleted.
 
 use askama::filters::Safe;
-use raft_store_core::{AbortError, StoredRecord, View};
-use woad_http::{PermissionCheck, scan_table};
-use woad_identity::ClientId;
+use raft_store_core::{AbortError, View};
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::clients::client::Clients;
-use woad_identity::clients::client::MAX_PAGE;
 use woad_identity::protocols::oauth::exchange::policy::ClientSelector;
 use woad_identity::references::ReferenceTarget;
 use woad_identity::tokens::realm_scope::NewRealmScope;
@@ -17,10 +13,7 @@ use woad_ui::html::{internal_link, message_with_html, message_with_text, plain};
 use woad_ui::i18n::Lang;
 
 use super::{exchange_policies, scope_policies};
-use crate::references::{DeletionNotice, join_first};
-
-/// The maximum number of clients scanned. They have no index by scope.
-const MAX_SCANNED_CLIENTS: usize = 10_000;
+use crate::references::{DeletionNotice, MAX_LISTED, join_first};
 
 /// Returns whether a text is this scope, with any path if it takes one.
 fn is_scope(scope: &NewRealmScope, text: &str) -> bool {
@@ -53,24 +46,16 @@ fn list_policy_links(
     Ok(links)
 }
 
-/// Returns the names of the clients that have the scope, or `None` if the realm has too many clients.
-async fn list_client_names(
-    request: &AuthenticatedRequest,
-    scope: &NewRealmScope,
-) -> Result<Option<Vec<String>>, PageError> {
-    let load_page = |reader: ReadAccess<'_, View<'_>>, after: Option<&(_, ClientId)>| {
-        reader.clients(after.map(|(_, id)| id), MAX_PAGE)
-    };
-    let to_name = |_: ReadAccess<'_, View<'_>>, client: StoredRecord<Clients>| -> Result<Option<String>, AbortError> {
-        let has_scope = client.row.scope.split(' ').any(|text| is_scope(scope, text));
-        Ok(has_scope.then(|| client_summary::display_name(&client).to_owned()))
-    };
-    let store = &request.page.services.store;
-    let store_request = request.page.call.context.store_request();
-    let check =
-        PermissionCheck { realm: request.realm(), caller: &request.caller, permission: Permission::ReadClients };
-    let names = scan_table::<Clients, _>(store, &store_request, check, MAX_SCANNED_CLIENTS, load_page, to_name).await;
-    names.map_err(|error| request.page.store_error(error))
+/// Returns the names of the first clients that have the scope. There is one more than is shown, if it exists.
+async fn list_client_names(request: &AuthenticatedRequest, scope: &NewRealmScope) -> Result<Vec<String>, PageError> {
+    let names = request.read_listings(Permission::ReadClients, |reader, lists| {
+        let mut names = Vec::new();
+        for id in lists.clients_with_scope(|text| is_scope(scope, text), MAX_LISTED + 1) {
+            names.extend(reader.client(&id)?.map(|client| client_summary::display_name(&client).to_owned()));
+        }
+        Ok(names)
+    });
+    names.await
 }
 
 /// Returns one paragraph for each kind of object that uses the scope.
@@ -86,10 +71,9 @@ pub(super) async fn describe_usage(
     if !links.is_empty() {
         paragraphs.push(message_with_html(lang, "referrers-kept", &[("list", join_first(links))]));
     }
-    match list_client_names(request, scope).await? {
-        Some(names) if names.is_empty() => {}
-        Some(names) => paragraphs.push(message_with_text(lang, "policy-scope-clients", "list", &join_first(names))),
-        None => paragraphs.push(plain(&lang.text("policy-scope-many-clients"))),
+    let names = list_client_names(request, scope).await?;
+    if !names.is_empty() {
+        paragraphs.push(message_with_text(lang, "policy-scope-clients", "list", &join_first(names)));
     }
     let notice =
         DeletionNotice::read(request, Permission::ReadRealm, &[ReferenceTarget::Scope(scope.value.clone())]).await?;

@@ -130,7 +130,7 @@ pub(crate) async fn run_report_page(
     parameters: &ReportParameters,
     page_size: Option<usize>,
 ) -> Result<Result<ReportTable, DomainError>, PageError> {
-    let lists = if report::uses_lists(name) {
+    let lists = if report::uses_lists(name, parameters) {
         Some(request.read_listings(Permission::ReadRealm, |_, lists| Ok(lists.clone())).await?)
     } else {
         None

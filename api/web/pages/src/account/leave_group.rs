@@ -1,16 +1,17 @@
 //! Leaving a group.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use axum::response::Response;
 use raft_store_core::TxDecision;
+use tokio::sync::Mutex;
 use woad_authorization::policy::MembershipPolicies;
 use woad_enrolment::group_request::{self, LeaveGroupError};
 use woad_http::UnavailableError;
 use woad_http::page::PageErrorKind;
-use woad_identity::GroupId;
 use woad_identity::access::Permission;
+use woad_identity::{GroupId, RealmId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::flash::FlashMessage;
@@ -20,12 +21,14 @@ use crate::error::PageError;
 use crate::html::plain;
 use crate::page;
 
-/// Lets one request at a time parse policies, which can take seconds and which any user can trigger.
+/// Lets one request of each realm at a time parse policies, which can take seconds and which any user can trigger.
 #[derive(Default)]
-struct ParserLock(Arc<tokio::sync::Mutex<()>>);
+struct ParserLocks(Mutex<BTreeMap<RealmId, Arc<Mutex<()>>>>);
 
 async fn groups_free_of_cedar_denials(request: &AuthenticatedRequest) -> Result<BTreeSet<GroupId>, PageError> {
-    let lock = Arc::clone(&request.page.services.extension::<ParserLock>().0).lock_owned().await;
+    let locks = request.page.services.extension::<ParserLocks>();
+    let realm_lock = Arc::clone(locks.0.lock().await.entry(request.realm().clone()).or_default());
+    let lock = realm_lock.lock_owned().await;
     let policies = request.read(|view| MembershipPolicies::load(view, request.realm(), request.user_id())).await?;
     let parsed = tokio::task::spawn_blocking(move || {
         let _lock = lock;

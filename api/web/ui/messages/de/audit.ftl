@@ -140,6 +140,10 @@ audit-aup-ask-again = { $user } muss der Nutzungsrichtlinie erneut zustimmen
 
 # Realm events.
 audit-realm-create = Die Organisation wurde eingerichtet
+audit-realm-set-issuer = Die Issuer-URL der Organisation wurde geändert
+audit-realm-retire-issuer = Eine frühere Issuer-URL der Organisation wurde außer Betrieb genommen
+audit-realm-delete = Die Organisation wurde gelöscht
+audit-realm-recover = Die gelöschte Organisation wurde wiederhergestellt
 audit-realm-restore = Die Organisation wurde aus einem Backup wiederhergestellt
 audit-realm-update = Die Einstellungen wurden geändert
 audit-email-template-set = Der Text einer E-Mail wurde geändert: { $text }

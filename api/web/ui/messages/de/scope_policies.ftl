@@ -248,7 +248,6 @@ app-policies-by-role = Die Rolle { $name } würde es erlauben.
 app-policies-by-group = Die Mitgliedschaft in { $name } würde es erlauben.
 policy-numbered = Scope-Richtlinie { $number }
 policy-choose-user = Wählen Sie einen Benutzer.
-policy-scope-many-clients = Es gibt zu viele Anwendungen, um zu prüfen, welche ihn haben.
 app-policies-roles = Rollen
 app-policies-start = Richtlinien für eine Anwendung schreiben
 policy-all-scopes = Alle Scopes

@@ -140,6 +140,10 @@ audit-aup-ask-again = { $user } must accept the acceptable use policy again
 
 # Realm events.
 audit-realm-create = The organisation was set up
+audit-realm-set-issuer = The issuer URL of the organisation was changed
+audit-realm-retire-issuer = A previous issuer URL of the organisation was retired
+audit-realm-delete = The organisation was deleted
+audit-realm-recover = The deleted organisation was recovered
 audit-realm-restore = The organisation was restored from a backup
 audit-realm-update = The settings were changed
 audit-email-template-set = The email template { $text } was changed

@@ -248,7 +248,6 @@ app-policies-by-role = The role { $name } would permit it.
 app-policies-by-group = Membership of { $name } would permit it.
 policy-numbered = Scope policy { $number }
 policy-choose-user = Choose a user.
-policy-scope-many-clients = There are too many applications to check which of them have it.
 app-policies-roles = Roles
 app-policies-start = Write policies for an application
 policy-all-scopes = All scopes

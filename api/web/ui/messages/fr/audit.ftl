@@ -140,6 +140,10 @@ audit-aup-ask-again = { $user } doit accepter à nouveau la charte d’utilisati
 
 # Realm events.
 audit-realm-create = L’organisation a été créée
+audit-realm-set-issuer = L’URL de l’émetteur de l’organisation a été modifiée
+audit-realm-retire-issuer = Une ancienne URL de l’émetteur de l’organisation a été retirée
+audit-realm-delete = L’organisation a été supprimée
+audit-realm-recover = L’organisation supprimée a été récupérée
 audit-realm-restore = L’organisation a été restaurée à partir d’une sauvegarde
 audit-realm-update = Les réglages ont été modifiés
 audit-email-template-set = Le texte d’un message a été modifié : { $text }

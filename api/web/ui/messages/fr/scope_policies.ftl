@@ -248,7 +248,6 @@ app-policies-by-role = Le rôle { $name } l’autoriserait.
 app-policies-by-group = L’appartenance à { $name } l’autoriserait.
 policy-numbered = Politique de scopes { $number }
 policy-choose-user = Choisissez un utilisateur.
-policy-scope-many-clients = Il y a trop d’applications pour vérifier lesquelles l’ont.
 app-policies-roles = Rôles
 app-policies-start = Écrire des politiques pour une application
 policy-all-scopes = Tous les scopes

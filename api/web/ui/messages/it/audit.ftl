@@ -140,6 +140,10 @@ audit-aup-ask-again = { $user } deve accettare di nuovo le condizioni d’uso
 
 # Realm events.
 audit-realm-create = L’organizzazione è stata creata
+audit-realm-set-issuer = L’URL dell’emittente dell’organizzazione è stato modificato
+audit-realm-retire-issuer = Un URL precedente dell’emittente dell’organizzazione è stato ritirato
+audit-realm-delete = L’organizzazione è stata eliminata
+audit-realm-recover = L’organizzazione eliminata è stata recuperata
 audit-realm-restore = L’organizzazione è stata ripristinata da un backup
 audit-realm-update = Le impostazioni sono state modificate
 audit-email-template-set = Il testo di un’e-mail è stato modificato: { $text }

@@ -248,7 +248,6 @@ app-policies-by-role = Il ruolo { $name } lo consentirebbe.
 app-policies-by-group = L’appartenenza a { $name } lo consentirebbe.
 policy-numbered = Policy degli scope { $number }
 policy-choose-user = Scelga un utente.
-policy-scope-many-clients = Ci sono troppe applicazioni per verificare quali lo hanno.
 app-policies-roles = Ruoli
 app-policies-start = Scrivi le policy per un’applicazione
 policy-all-scopes = Tutti gli scope

@@ -111,11 +111,11 @@ async fn check_health(copy: &RestoredCopy) -> Result<String, CliError> {
 }
 
 /// Removes from a status the findings that matter for a running cluster but never for a copy: too few voters, custody
-/// of the bundle, held end times, reverted restrictions and backups.
+/// of the bundle, held end times, reverted restrictions, overdue purges and backups.
 fn without_operational_findings(mut status: Value) -> Value {
     if let Some(status) = status.as_object_mut() {
         status.retain(|name, _| {
-            !["members", "held_end_dates", "reverted_restrictions"].contains(&name.as_str())
+            !["members", "held_end_dates", "reverted_restrictions", "overdue_purges"].contains(&name.as_str())
                 && !name.starts_with("backup")
         });
         status.insert("custody_confirmed".to_owned(), json!(true));
@@ -131,9 +131,16 @@ async fn list_realms(copy: &RestoredCopy) -> Result<Vec<Value>, CliError> {
     Ok(array_field(&response, "realms").to_vec())
 }
 
+/// Counts the deleted realms that can be recovered. They are restored, but not served.
+async fn count_recoverable_realms(copy: &RestoredCopy) -> Result<usize, CliError> {
+    let response = copy.operator.call(ApiCall::new(&LIST, &[])).await?;
+    Ok(array_field(&response, "deleted").iter().filter(|realm| realm.get("purging") == Some(&json!(false))).count())
+}
+
 async fn check_tokens(copy: &RestoredCopy) -> Result<String, CliError> {
     let realms = list_realms(copy).await?;
-    if copy.report.get("realms") != Some(&json!(realms.len())) {
+    let restored_count = realms.len() + count_recoverable_realms(copy).await?;
+    if copy.report.get("realms") != Some(&json!(restored_count)) {
         let served_count = realms.len();
         let restored = format_cell(&copy.report, "realms");
         return Err(CliError::VerificationFailed(format!(

@@ -1,5 +1,5 @@
 //! The order of work for a SCIM target: first the removals of access, then the users named in events, and in between
-//! reconciliation passes over all users.
+//! reconciliation passes over the selected and provisioned users.
 
 use std::time::Duration;
 
@@ -66,7 +66,7 @@ impl ScimTurn<'_> {
         let (users, next) = self.client.read(|view| self.client.target.next_users(view, cursor)).await?;
         for user in users {
             self.sync_user(user, SyncMode::Removals).await?;
-            self.state.removal_pass = Some(cursor.advance_past(user));
+            self.state.removal_pass = Some(ReconcileCursor::after(user));
             if self.is_over() {
                 return Ok(());
             }
@@ -102,7 +102,7 @@ impl ScimTurn<'_> {
                 None => false,
             };
             self.sync_user(user, if resend { SyncMode::Resend } else { SyncMode::Changes }).await?;
-            self.state.pass = Some(ReconcilePass { cursor: pass.cursor.advance_past(user), ..pass });
+            self.state.pass = Some(ReconcilePass { cursor: ReconcileCursor::after(user), ..pass });
             if self.is_over() {
                 return Ok(());
             }

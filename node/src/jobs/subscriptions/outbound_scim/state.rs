@@ -1,4 +1,4 @@
-//! The leader's memory of its work for one SCIM target. A new leader has none, so it starts with a pass over all users.
+//! The leader's memory of its work for one SCIM target. A new leader has none, so it starts with a pass.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::time::Duration;
@@ -12,7 +12,7 @@ use woad_identity::{GroupId, UserId};
 /// The delays before the retries of a user whose request failed. After the last one, each pass retries them.
 const RETRY_DELAYS: [Duration; 3] = [Duration::from_secs(2), Duration::from_secs(15), Duration::from_secs(60)];
 
-/// A pass over all users.
+/// A pass over the selected and provisioned users.
 #[derive(Clone, Copy)]
 pub(super) struct ReconcilePass {
     pub(super) cursor: ReconcileCursor,

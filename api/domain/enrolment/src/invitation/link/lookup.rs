@@ -106,6 +106,24 @@ pub fn find_by_token(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Re
     Ok(found.filter(|resolved| resolved.status == LinkStatus::Active))
 }
 
+/// Returns the link with this ID, if the caller may revoke it.
+///
+/// # Errors
+/// When storage fails.
+pub fn find(
+    read: &impl Read,
+    realm: &RealmId,
+    id: InvitationId,
+    caller: &Caller,
+) -> Result<Option<ResolvedLink>, AbortError> {
+    match link::get(read, realm, id)? {
+        Some(stored) if access::can_admit(read, realm, &stored.row.to_invitation().groups()?, caller)? => {
+            ResolvedLink::load(read, stored).map(Some)
+        }
+        _ => Ok(None),
+    }
+}
+
 /// Lists the links that a caller may revoke, newest first.
 ///
 /// # Errors

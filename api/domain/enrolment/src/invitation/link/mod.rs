@@ -12,7 +12,7 @@ mod redeem;
 mod tests;
 
 pub(super) use lookup::get_active;
-pub use lookup::{LinkStatus, ResolvedLink, find_by_token, list};
+pub use lookup::{LinkStatus, ResolvedLink, find, find_by_token, list};
 pub use manage::{CreateLinkError, DEFAULT_DAYS, MAX_DAYS, MAX_NAME, MAX_USES, NewLink, build_url, create, revoke};
 pub use redeem::{InvitationRequest, JoinError, RequestInvitationError, join, request_invitation};
 pub(super) use redeem::{count_use, join_by_id};

@@ -6,27 +6,28 @@ use super::record::{LogoutsDue, SessionClients, get, put};
 use crate::clients::client;
 use crate::events::outbox::{self, LogoutContent, MessageContent, NewMessage, Priority};
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::realms::realm;
 
 /// The number of messages that one transaction writes.
 const BATCH_SIZE: u8 = 16;
 /// How long delivery to an unresponsive client is retried, in ms. Its messages must not fill the outbox for days.
 const RETRY_PERIOD_MS: u64 = 8 * 3_600_000;
 
-/// Lists the users with a logout that a client has not yet been notified of. Returns at most `limit` per realm, so that
-/// realms take turns.
+/// Lists at most `limit` users of a realm, ordered by ID, with a logout that a client has not yet been notified of.
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_due(view: &View<'_>, limit: usize) -> Result<Vec<(RealmId, UserId)>, AbortError> {
-    let mut due_keys = Vec::new();
-    if view.level() < SessionClients::SINCE || view.count_index::<LogoutsDue>(&(), 1)? == 0 {
-        return Ok(due_keys);
+pub fn list_due(
+    view: &View<'_>,
+    realm: &RealmId,
+    after: Option<UserId>,
+    limit: usize,
+) -> Result<Vec<(RealmId, UserId)>, AbortError> {
+    if view.level() < SessionClients::SINCE {
+        return Ok(Vec::new());
     }
-    for realm in realm::list(view)? {
-        due_keys.extend(view.page_index::<LogoutsDue>(&realm.key, None, limit)?.into_iter().map(|stored| stored.key));
-    }
-    Ok(due_keys)
+    let after = after.map(|user| (realm.clone(), user));
+    let page = view.page_index::<LogoutsDue>(realm, after.as_ref().map(|key| (realm, key)), limit)?;
+    Ok(page.into_iter().map(|stored| stored.key).collect())
 }
 
 /// Writes the next logout messages for one such user. `random` must be fresh. A backlog in the outbox does not delay

@@ -44,7 +44,7 @@ fn sign_in_for_sid(flow: &FlowFixture) -> String {
 /// Runs the notification job and returns all messages, sorted by client and `sid`.
 fn enqueue_and_list_messages(flow: &FlowFixture) -> Vec<LogoutContent> {
     let store = &flow.fixture.store;
-    while let Some(key) = store.with_view(|view| list_due(view, 1)).unwrap().pop() {
+    while let Some(key) = store.with_view(|view| list_due(view, &vo(), None, 1)).unwrap().pop() {
         let random = flow.unique_bytes();
         store.run(|tx| enqueue_notifications(tx, &key, random)).unwrap();
     }

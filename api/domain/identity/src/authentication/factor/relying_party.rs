@@ -4,8 +4,8 @@ use url::{Host, Url};
 
 use crate::realms::realm::Realm;
 
-/// A realm's WebAuthn relying party. It uses only the issuer's host, which never changes, whereas a realm's other host
-/// names may be removed.
+/// A realm's WebAuthn relying party. It uses only the issuer's host, because a realm's other host names may be
+/// removed. If the issuer moves to another host, the existing passkeys stop working but still count as second factors.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RelyingParty {
     /// The RP ID: the host name.

@@ -8,6 +8,7 @@ use super::jws::{Jws, JwsError, NumericDate, given};
 use super::key_set::KeySet;
 use super::record::Client;
 use crate::ids::ClientId;
+use crate::realms::realm::Realm;
 use crate::tokens::endpoints::{PAR_PATH, TOKEN_PATH, is_endpoint};
 use crate::tokens::token::OneOrMany;
 
@@ -145,6 +146,12 @@ impl Assertion {
         let issued_at =
             self.claims.iat.map_or_else(|| self.claims.exp.0.saturating_sub(MAX_LIFETIME_SECONDS), |iat| iat.0);
         Timestamp(issued_at.saturating_mul(1000))
+    }
+
+    /// Returns the accepted issuer of the realm that the assertion is addressed to, or else the current one.
+    #[must_use]
+    pub fn select_issuer<'a>(&self, realm: &'a Realm, now: Timestamp) -> &'a str {
+        realm.select_issuer(now, |issuer| self.validate(issuer, now) != Err(AssertionError::WrongAudience))
     }
 
     /// Validates the audience and the validity period.

@@ -241,7 +241,8 @@ pub fn authenticate_once(
     if tx.level() < UsedAssertions::SINCE {
         return Ok(Err(ClientAuthError::UpgradeNotFinalised));
     }
-    if let Err(error) = assertion.validate(&realm.row.issuer, tx.now()) {
+    let issuer = assertion.select_issuer(&realm.row, tx.now());
+    if let Err(error) = assertion.validate(issuer, tx.now()) {
         return Ok(Err(error.into()));
     }
     let Some(stored) = find(tx, &realm.key, presented.client_id)? else {
@@ -261,7 +262,7 @@ pub fn authenticate_once(
     } else if !resolve_keys(row, fetched).is_some_and(|keys| assertion.is_signed_by(&keys)) {
         return Ok(Err(ClientAuthError::WrongKey));
     }
-    if let Err(error) = assertion.validate_profile(row, &realm.row.issuer) {
+    if let Err(error) = assertion.validate_profile(row, issuer) {
         return Ok(Err(error.into()));
     }
     // Assertions from before a restore are rejected, because the record of their use may have been lost.

@@ -64,7 +64,7 @@ pub(super) fn validate_added_origins(
     if id.as_str().contains(['/', '\\', '?', '#', '%']) {
         return Ok(Err("needs a client ID without /, \\, ?, # or %, because the proxy sends the ID in a URL's path"));
     }
-    let hosts: Vec<String> = realm::list(read)?.into_iter().flat_map(|realm| realm.row.hosts).collect();
+    let hosts: Vec<String> = realm::list_recoverable(read)?.into_iter().flat_map(|realm| realm.row.hosts).collect();
     if added.iter().any(|origin| is_on_any_host(origin, &hosts)) {
         return Ok(Err(
             "must not use a host name of any realm, because the application would receive its session cookie",

@@ -44,7 +44,6 @@ pub mod saml_maintenance;
 mod saml_patch;
 mod saml_problem;
 mod saml_warnings;
-mod search;
 mod secret;
 mod secret_overlap;
 mod secret_use;
@@ -106,7 +105,6 @@ pub use rotate_secret::{RevocationScope, SecretNotUsedError, is_current_secret, 
 pub use rotation_index::ClientsByOldSecretExpiry;
 pub use saml::SamlSettings;
 pub use saml_warnings::{SamlClientWarning, list_claim_warnings, list_saml_warnings};
-pub use search::{ClientMatch, ClientOrder, ClientSearch, SearchField};
 pub use secret::{ClientSecret, MIN_SECRET_CHARS};
 pub use secret_overlap::{
     MAX_OVERLAP_SECONDS, SecretOverlapError, list_in_rotation, revoke_old_secret, rotate_secret_with_overlap,

@@ -13,6 +13,7 @@ use super::rotation_index::ClientsByOldSecretExpiry;
 use super::saml::SamlSettings;
 use super::workload_binding::{ClientsByWorkloadIssuer, ClientsWithWorkloadIssuer};
 use crate::ids::{ClientId, RealmId};
+use crate::mentions::MentionIndex;
 use crate::realms::realm::{Realm, Realms};
 use crate::tables;
 use crate::tokens::keys::SigningAlg;
@@ -319,6 +320,7 @@ impl Table for Clients {
         DocumentClientsByRealm,
         ClientsByOriginHost,
         ClientsByOldSecretExpiry,
+        MentionIndex<Self>,
     );
     type Sets = (
         ClientsWithRoleAudience,

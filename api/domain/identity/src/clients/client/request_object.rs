@@ -122,6 +122,11 @@ impl RequestObject {
         used_assertion::mark_used(tx, realm, &format!("request {}", self.client_id()), self.jti(), expires_at)
     }
 
+    /// Whether this issuer is among the object's audiences.
+    pub(crate) fn is_addressed_to(&self, issuer: &str) -> bool {
+        self.claims.aud.values().iter().any(|audience| audience.trim_end_matches('/') == issuer.trim_end_matches('/'))
+    }
+
     /// Verifies the audience, the validity period and the client's signature, and returns the request's parameters as
     /// form fields.
     pub(crate) fn verify(
@@ -132,7 +137,7 @@ impl RequestObject {
         now: Timestamp,
     ) -> Result<Vec<(String, String)>, RequestObjectError> {
         let RequestClaims { aud, exp, nbf, parameters, .. } = &self.claims;
-        if !aud.values().iter().any(|audience| audience.trim_end_matches('/') == issuer.trim_end_matches('/')) {
+        if !self.is_addressed_to(issuer) {
             return Err(RequestObjectError::WrongAudience);
         }
         if client.is_registered_automatically()

@@ -21,7 +21,7 @@ const EXPIRY_WARNING_MS: u64 = 30 * DAY_MS;
 const PAGE_SIZE: usize = 32;
 const MAX_ERROR_CHARS: usize = 300;
 
-/// The position of a scan over the SAML clients of all realms.
+/// The position of a scan over a realm's SAML clients.
 pub type SamlClientCursor = (RealmId, [u8; 32]);
 
 impl SamlSettings {
@@ -87,24 +87,36 @@ fn load_status(
     Ok(SamlClientStatus { key, metadata_url, is_outdated: problem != stored, problem })
 }
 
-/// Examines one page of the SAML clients of all realms. Also returns the start of the next page.
+/// One page of a realm's SAML clients.
+#[derive(Default)]
+pub struct SamlClientPage {
+    /// The clients that could be read.
+    pub clients: Vec<SamlClientStatus>,
+    /// The number of clients that could not be read.
+    pub unreadable_count: usize,
+    /// The start of the next page, unless this is the last one.
+    pub next: Option<SamlClientCursor>,
+}
+
+/// Examines one page of a realm's SAML clients.
 ///
 /// # Errors
 /// When storage fails.
 pub fn scan_clients(
     view: &View<'_>,
+    realm: &RealmId,
     after: Option<&SamlClientCursor>,
-) -> Result<(Vec<SamlClientStatus>, Option<SamlClientCursor>), AbortError> {
+) -> Result<SamlClientPage, AbortError> {
     if view.level() < SamlClientProblems::SINCE {
-        return Ok((Vec::new(), None));
+        return Ok(SamlClientPage::default());
     }
-    let page = view.scan::<SamlEntities>(&(), after, PAGE_SIZE)?;
+    let page = view.scan::<SamlEntities>(realm, after, PAGE_SIZE)?;
     let next = page.last().filter(|_| page.len() == PAGE_SIZE).map(|last| last.key.clone());
-    let to_status = |entity: StoredRecord<SamlEntities>| {
-        let id = ClientId::parse(&entity.row.client).map_err(|_| AbortError::corrupt("client of an entity id"))?;
-        load_status(view, (entity.key.0, id), None)
+    let to_status = |entity: &StoredRecord<SamlEntities>| {
+        load_status(view, (realm.clone(), ClientId::parse(&entity.row.client).ok()?), None).ok()
     };
-    Ok((page.into_iter().map(to_status).collect::<Result<_, _>>()?, next))
+    let clients: Vec<SamlClientStatus> = page.iter().filter_map(to_status).collect();
+    Ok(SamlClientPage { unreadable_count: page.len() - clients.len(), clients, next })
 }
 
 /// Applies fetched metadata. The inner error is the reason why it cannot be used.

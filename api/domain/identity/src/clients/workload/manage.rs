@@ -9,7 +9,7 @@ use crate::clients::client::workload_binding::ClientsWithWorkloadIssuer;
 use crate::clients::client::{KeySet, KeySetError, key_set, uris};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
-use crate::realms::realm::Realms;
+use crate::realms::realm::{Realm, Realms};
 use crate::{RecordKey as _, TxResult, fail};
 
 /// Maximum number of workload issuers in a realm.
@@ -66,13 +66,13 @@ impl ClassifiedError for WorkloadIssuerError {
 }
 
 /// Validates an issuer's fields, and converts them to their stored form.
-fn normalise(fields: &WorkloadIssuer, own_issuer: &str) -> Result<WorkloadIssuer, WorkloadIssuerError> {
+fn normalise(fields: &WorkloadIssuer, realm: &Realm) -> Result<WorkloadIssuer, WorkloadIssuerError> {
     let issuer = fields.issuer.trim();
     if !uris::is_fetchable(issuer) || issuer.contains(['?', '#']) {
         return Err(WorkloadIssuerError::InvalidIssuer);
     }
     // Only a token's signature is checked, so a revoked token would work.
-    if issuer.trim_end_matches('/') == own_issuer.trim_end_matches('/') {
+    if realm.is_own_issuer(issuer) {
         return Err(WorkloadIssuerError::OwnIssuer);
     }
     if fields.jwks.len() > MAX_JWKS_BYTES {
@@ -109,7 +109,7 @@ pub fn set(
     if !record::is_valid_name(name) {
         return fail(WorkloadIssuerError::InvalidName);
     }
-    let mut row = match normalise(fields, &realm.row.issuer) {
+    let mut row = match normalise(fields, &realm.row) {
         Ok(row) => row,
         Err(error) => return fail(error),
     };

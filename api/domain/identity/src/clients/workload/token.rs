@@ -137,7 +137,9 @@ impl WorkloadToken {
         if let Some((_, number)) = entries.find(|(entry, _)| !workload_binding::is_satisfied(entry, &self.claims)) {
             return Ok(Err(WorkloadTokenError::ClaimMismatch(number)));
         }
-        Ok(self.validate(&realm.row.issuer, issuer.max_lifetime_seconds, read.now().seconds()))
+        let validate = |own_issuer: &str| self.validate(own_issuer, issuer.max_lifetime_seconds, read.now().seconds());
+        let is_audience = |own_issuer: &str| validate(own_issuer) != Err(WorkloadTokenError::WrongAudience);
+        Ok(validate(realm.row.select_issuer(read.now(), is_audience)))
     }
 
     fn validate(&self, own_issuer: &str, max_lifetime: u32, now: u64) -> Result<(), WorkloadTokenError> {

@@ -2,11 +2,12 @@
 
 use data_encoding::HEXLOWER;
 use raft_store_core::audit::{ChainHead, MAX_PRUNED};
-use raft_store_core::{AbortError, AuditChain, DAY_MS, Read, SealedValue, Timestamp, Tx, TxDecision, View};
+use raft_store_core::{AbortError, AuditChain, Read, SealedValue, Timestamp, Tx, TxDecision, View};
 use serde_json::json;
 
 use super::record::{AuditKey, AuditKeys, Checkpoint, Checkpoints, Retentions};
-use super::redaction;
+use super::retention::{is_past_retention, retention_cutoff};
+use super::{index, redaction};
 use crate::ids::Kid;
 use crate::tokens::keys::{GeneratedKey, KeyError, SignError, Signer, SigningAlg, generate};
 
@@ -80,11 +81,15 @@ pub fn next_task(view: &View<'_>, chain: &AuditChain) -> Result<Option<Checkpoin
     {
         return Ok(build_task(CheckpointAction::Checkpoint, head));
     }
-    let Some(retention) = view.get::<Retentions>(&name)? else { return Ok(None) };
-    let cutoff = now.0.saturating_sub(u64::from(retention.row.keep_days).saturating_mul(DAY_MS));
+    let Some(cutoff) = retention_cutoff(view, chain)? else { return Ok(None) };
     let from = view.audit_base(chain.name())?.head.count + 1;
-    let oldest = view.audit_events(chain.name(), from, usize::try_from(MAX_PRUNED).unwrap_or(usize::MAX))?;
-    let last = oldest.iter().take_while(|event| event.timestamp.0 < cutoff).last();
+    if !is_past_retention(view, chain, from)? {
+        return Ok(None);
+    }
+    let unindexed = index::first_indexed_event(view, chain)?.map_or(MAX_PRUNED, |first| first.saturating_sub(from));
+    let oldest =
+        view.audit_events(chain.name(), from, usize::try_from(unindexed.min(MAX_PRUNED)).unwrap_or_default())?;
+    let last = oldest.iter().take_while(|event| event.timestamp < cutoff).last();
     Ok(last.and_then(|last| {
         build_task(CheckpointAction::Prune { first_event: from }, ChainHead { count: last.number, digest: last.head })
     }))
@@ -150,7 +155,7 @@ pub fn apply_task(tx: &mut Tx<'_>, task: &CheckpointTask, jws: &str) -> Result<T
         }
         CheckpointAction::Prune { first_event: from } => {
             // An operator may have removed the retention in the meantime.
-            if tx.get::<Retentions>(&name)?.is_none() {
+            if tx.get::<Retentions>(&name)?.is_none() || !index::allow_pruning(tx, &task.chain, task.head.count)? {
                 return Ok(TxDecision::NoWrite(()));
             }
             (from..=task.head.count).try_for_each(|number| redaction::remove(tx, &task.chain, number))?;
@@ -164,8 +169,8 @@ pub fn apply_task(tx: &mut Tx<'_>, task: &CheckpointTask, jws: &str) -> Result<T
 mod tests {
     use base64::Engine;
     use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-    use raft_store_core::EncodedEvent;
     use raft_store_core::memory::MemoryStore;
+    use raft_store_core::{DAY_MS, EncodedEvent};
 
     use super::super::set_retention;
     use super::*;

@@ -6,6 +6,7 @@
 use raft_store_core::audit::StoredEvent;
 use raft_store_core::{AbortError, AuditChain, ClusterLevel, Read, Table, TableId, Tx};
 
+use super::index;
 use crate::tables;
 
 /// Redacted bodies, by chain name and event number.
@@ -51,16 +52,39 @@ pub fn fill_redacted_bodies(
     Ok(())
 }
 
-/// Erases an event's body and stores this redacted body in its place.
-pub(crate) fn redact(tx: &mut Tx<'_>, chain: &AuditChain, number: u64, body: Vec<u8>) -> Result<(), AbortError> {
+/// Returns an event's original or redacted body, which is empty if it was erased; `None` if there is no such event.
+fn load_body(tx: &Tx<'_>, chain: &AuditChain, number: u64) -> Result<Option<Vec<u8>>, AbortError> {
+    let event = tx.unguarded().audit_events(chain.name(), number, 1)?.pop().filter(|event| event.number == number);
+    // Read in any case, so that two redactions of one event conflict.
+    let redacted = (tx.level() >= RedactedEvents::SINCE)
+        .then(|| tx.get::<RedactedEvents>(&(chain.name().to_owned(), number)))
+        .transpose()?
+        .flatten();
+    Ok(event.map(|event| redacted.map_or(event.body, |redacted| redacted.row.body)))
+}
+
+/// Erases an event's body and stores in its place what `rewrite` returns for it. Returns `false`, and changes nothing,
+/// if that is `None`.
+pub(crate) fn redact(
+    tx: &mut Tx<'_>,
+    chain: &AuditChain,
+    number: u64,
+    rewrite: impl FnOnce(&[u8]) -> Option<Vec<u8>>,
+) -> Result<bool, AbortError> {
+    let Some(old_body) = load_body(tx, chain, number)? else { return Ok(false) };
+    let Some(body) = rewrite(&old_body) else { return Ok(false) };
+    index::update_event(tx, chain, number, &old_body, &body)?;
     tx.erase_audit(chain, number);
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RedactedEvents>((chain.name().to_owned(), number), RedactedEvent { body })?;
-    Ok(())
+    Ok(true)
 }
 
 /// Erases an event's body and any redacted copy of it.
 pub(crate) fn erase_completely(tx: &mut Tx<'_>, chain: &AuditChain, number: u64) -> Result<(), AbortError> {
+    if let Some(old_body) = load_body(tx, chain, number)? {
+        index::update_event(tx, chain, number, &old_body, &[])?;
+    }
     tx.erase_audit(chain, number);
     remove(tx, chain, number)
 }

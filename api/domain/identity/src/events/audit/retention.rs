@@ -1,6 +1,6 @@
 //! Retention and erasure of audit events. Operators decide both, and the chain itself records their decisions.
 
-use raft_store_core::{AbortError, AuditChain, Read, Tx, TxDecision};
+use raft_store_core::{AbortError, AuditChain, DAY_MS, Read, Timestamp, Tx, TxDecision};
 use serde_json::json;
 
 use super::record::{Retention, Retentions};
@@ -34,6 +34,18 @@ pub fn set_retention(
     }
     event::record(tx, chain, "audit.retain", chain.name(), json!({ "keep_days": days }), caller)?;
     Ok(TxDecision::Commit(()))
+}
+
+/// Returns the time before which a chain's events are pruned; `None` if they are kept forever.
+pub(super) fn retention_cutoff(read: &impl Read, chain: &AuditChain) -> Result<Option<Timestamp>, AbortError> {
+    let retention = read.get::<Retentions>(&chain.name().to_owned())?;
+    Ok(retention.map(|stored| Timestamp(read.now().0.saturating_sub(u64::from(stored.row.keep_days) * DAY_MS))))
+}
+
+/// Returns whether the event with this number exists and is due to be pruned.
+pub(super) fn is_past_retention(read: &impl Read, chain: &AuditChain, number: u64) -> Result<bool, AbortError> {
+    let Some(cutoff) = retention_cutoff(read, chain)? else { return Ok(false) };
+    Ok(read.unguarded().audit_events(chain.name(), number, 1)?.first().is_some_and(|event| event.timestamp < cutoff))
 }
 
 /// Erases the body of an event. Its position in the chain, its time and its digest remain.

@@ -7,8 +7,8 @@ use raft_store_core::audit::StoredEvent;
 use raft_store_core::{AbortError, AuditChain, Timestamp, View};
 use serde_json::Value;
 
+use super::index::{AuditTerm, EventQuery, find_events};
 use super::log_line::is_known;
-use super::redaction::fill_redacted_bodies;
 use crate::access::Caller;
 use crate::events::event::AuditEventBody;
 use crate::ids::UserId;
@@ -100,35 +100,30 @@ pub(crate) fn search_chain(
     actor_user: Option<UserId>,
 ) -> Result<AuditSearchPage, AbortError> {
     let chain = audit_chain.name();
-    let stored_range = view.audit_base(chain)?.head.count + 1..view.audit_head(chain)?.count + 1;
-    let since = filter
-        .since
-        .map_or(Ok(stored_range.start), |since| first_event_at(view, chain, stored_range.clone(), since))?;
-    let until =
-        filter.until.map_or(Ok(stored_range.end), |until| first_event_at(view, chain, stored_range.clone(), until))?;
-    let mut next = filter.before.map_or(until, |before| before.min(until));
-    let last = next.saturating_sub(MAX_SCANNED).max(since);
+    let since = filter.since.map_or(Ok(0), |since| first_event_at(view, chain, since))?;
+    let until = filter.until.map_or(Ok(u64::MAX), |until| first_event_at(view, chain, until))?;
     let user = filter.user.map(|id| format!("\"{id}\""));
+    let terms = filter.user.map(|id| vec![AuditTerm::Id(id.to_string())]);
     let actors: Vec<String> = filter.actor.iter().cloned().chain(actor_user.map(|id| id.to_string())).collect();
+    let mut next = Some(filter.before.map_or(until, |before| before.min(until)));
+    let mut remaining = MAX_SCANNED;
     let mut events = Vec::new();
-    while next > last && events.len() < filter.limit {
-        let from = next.saturating_sub(BATCH_SIZE).max(last);
-        let mut batch = view.audit_events(chain, from, usize::try_from(next - from).unwrap_or(usize::MAX))?;
-        fill_redacted_bodies(view, audit_chain, &mut batch)?;
-        for event in batch.into_iter().rev() {
+    while let Some(end) = next.filter(|_| remaining > 0 && events.len() < filter.limit) {
+        let query = EventQuery { terms: terms.as_deref(), numbers: since..end, limit: remaining.min(BATCH_SIZE) };
+        let batch = find_events(view, audit_chain, &query)?;
+        remaining = remaining.saturating_sub(batch.events.len() as u64);
+        next = batch.next;
+        for event in batch.events {
             if events.len() == filter.limit {
+                next = Some(event.number + 1);
                 break;
             }
-            next = event.number;
             if filter.matches(user.as_deref(), &actors, &event) {
                 events.push(event);
             }
         }
-        if events.len() < filter.limit {
-            next = from;
-        }
     }
-    Ok(AuditSearchPage { events, next: (next > since).then_some(next) })
+    Ok(AuditSearchPage { events, next })
 }
 
 /// Returns the revision of a chain's last event before a time, or zero if no such event is retained.
@@ -137,25 +132,18 @@ pub(crate) fn revision_before(
     chain: &str,
     time: Timestamp,
 ) -> Result<raft_store_core::Revision, AbortError> {
-    let stored_range = view.audit_base(chain)?.head.count + 1..view.audit_head(chain)?.count + 1;
-    let last = first_event_at(view, chain, stored_range.clone(), time)? - 1;
-    let event = stored_range
-        .contains(&last)
-        .then(|| view.audit_events(chain, last, 1))
-        .transpose()?
-        .and_then(|mut events| events.pop());
+    let last = first_event_at(view, chain, time)? - 1;
+    let event = view.audit_events(chain, last, 1)?.pop().filter(|event| event.number == last);
     Ok(event.map_or(raft_store_core::Revision(0), |event| event.index))
 }
 
-/// Returns the number of the first event in a range that happened at or after a time. Events are ordered by time.
-fn first_event_at(
-    view: &View<'_>,
-    chain: &str,
-    range: std::ops::Range<u64>,
-    time: Timestamp,
-) -> Result<u64, AbortError> {
-    let mut low = range.start;
-    let mut high = range.end;
+/// Returns the number of a chain's first retained event at or after a time, or else that of its next event.
+///
+/// # Errors
+/// When storage fails.
+pub fn first_event_at(view: &View<'_>, chain: &str, time: Timestamp) -> Result<u64, AbortError> {
+    let mut low = view.audit_base(chain)?.head.count + 1;
+    let mut high = view.audit_head(chain)?.count + 1;
     while low < high {
         let middle = low.midpoint(high);
         match view.audit_events(chain, middle, 1)?.first() {

@@ -2,6 +2,7 @@
 
 use raft_store_core::{AbortError, Read as _, Timestamp, Tx, TxDecision};
 
+use super::deleted_realms::is_realm_deleted;
 use super::record::{
     MessageByTopic, MessageContents, MessageKey, MessageKind, MessageState, Outbox, OutboxMessage, RETENTION,
     SealedContent, StoredMessage,
@@ -57,7 +58,7 @@ pub enum DeliveryOutcome {
     NotAttempted,
 }
 
-/// The message must not be sent now: another process is sending it, or it was dropped.
+/// The message must not be sent now: another process is sending it, it was dropped, or its realm was deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the message is not due for delivery")]
 pub struct NotDueError;
@@ -70,7 +71,7 @@ pub fn claim(tx: &mut Tx<'_>, key: &MessageKey, sender: &SenderProcess) -> TxRes
     let now = tx.now();
     let Some(mut stored) = tx.get::<Outbox>(key)? else { return fail(NotDueError) };
     // The message may have expired while a slow SMTP server was being asked whether it accepts it.
-    if !stored.row.is_due(now) || stored.row.deadline_ms <= now.0 {
+    if !stored.row.is_due(now) || stored.row.deadline_ms <= now.0 || is_realm_deleted(tx, &key.0)? {
         return fail(NotDueError);
     }
     if restore::is_pre_restore(tx, stored.revision)? {

@@ -130,7 +130,7 @@ pub fn compute_limit_changes(view: &View<'_>) -> Result<Vec<LimitChange>, AbortE
         return Ok(Vec::new());
     }
     let mut stored = BTreeMap::new();
-    for head in queue::list_heads(view)? {
+    for head in queue::list_heads(view, &())? {
         stored.insert(Queue::from_message(&head.key, &head.row)?, None);
     }
     for limit in view.scan::<QueueLimits>(&(), None, usize::MAX)? {

@@ -4,6 +4,7 @@ use raft_store_core::{ClusterLevel, Read as _, TxDecision};
 
 use super::*;
 use crate::ids::{MessageId, RealmId};
+use crate::realms::realm::{Realm, Realms};
 use crate::testing::{TestRealm, root, vo};
 
 fn email() -> MessageContent {
@@ -18,6 +19,11 @@ fn webhook(host: &str) -> MessageContent {
 
 fn other_realm() -> RealmId {
     RealmId::parse("other").unwrap()
+}
+
+fn create_other_realm(fixture: &TestRealm) {
+    let created = fixture.store.run(|tx| tx.put::<Realms>(other_realm(), Realm::default()).map(TxDecision::Commit));
+    created.unwrap().unwrap();
 }
 
 fn enqueue(
@@ -127,6 +133,7 @@ fn the_limit_of_a_queue_that_has_become_empty_is_removed() {
 #[test]
 fn a_backlog_hides_neither_urgent_messages_nor_other_realms() {
     let fixture = TestRealm::new();
+    create_other_realm(&fixture);
     store_copies(&fixture, &enqueue(&fixture, &vo(), &email(), Priority::Bulk).unwrap(), 1..40);
     fixture.advance_seconds(1);
     let urgent = enqueue(&fixture, &vo(), &email(), Priority::Urgent).unwrap();
@@ -134,6 +141,37 @@ fn a_backlog_hides_neither_urgent_messages_nor_other_realms() {
     let due_keys: Vec<_> =
         fixture.store.with_view(list_due).unwrap().due.into_iter().map(|stored| stored.key).collect();
     assert!(due_keys.contains(&urgent) && due_keys.contains(&other_realm_key) && due_keys.len() < 40, "{due_keys:?}");
+}
+
+#[test]
+fn messages_of_a_deleted_realm_are_neither_sent_nor_counted_and_hide_no_others() {
+    let fixture = TestRealm::new();
+    create_other_realm(&fixture);
+    let held = enqueue(&fixture, &other_realm(), &email(), Priority::Urgent).unwrap();
+    store_copies(&fixture, &held, 1..40);
+    fixture.store.run(|tx| tx.delete::<Realms>(&other_realm()).map(TxDecision::Commit)).unwrap();
+    fixture.advance_seconds(600);
+    let sent = enqueue(&fixture, &vo(), &email(), Priority::Urgent).unwrap();
+    let due_messages = fixture.store.with_view(list_due).unwrap().due;
+    assert_eq!(due_messages.into_iter().map(|stored| stored.key).collect::<Vec<_>>(), [sent]);
+    assert!(fixture.transact(|tx| claim(tx, &held, &SenderProcess { node: 1, process: 1 })).is_err());
+    assert_eq!(fixture.store.with_view(count_by_kind).unwrap()[&MessageKind::Mail].waiting, 1);
+    assert!(!fixture.store.with_view(is_email_stuck).unwrap());
+    fixture.advance_seconds(300);
+    assert!(fixture.store.with_view(is_email_stuck).unwrap(), "the other realm's email is stuck");
+}
+
+#[test]
+fn a_queue_that_cannot_be_read_does_not_hide_other_realms() {
+    let fixture = TestRealm::new();
+    create_other_realm(&fixture);
+    let broken = enqueue(&fixture, &other_realm(), &email(), Priority::Urgent).unwrap();
+    let row =
+        OutboxMessage { kind: 99, ..fixture.store.with_view(|view| view.get::<Outbox>(&broken)).unwrap().unwrap().row };
+    fixture.store.run(|tx| tx.put::<Outbox>(broken.clone(), row.clone()).map(TxDecision::Commit)).unwrap().unwrap();
+    let sent = enqueue(&fixture, &vo(), &email(), Priority::Urgent).unwrap();
+    let messages = fixture.store.with_view(list_due).unwrap();
+    assert_eq!((&messages.due[0].key, messages.unreadable_realms), (&sent, vec!["other".to_owned()]));
 }
 
 #[test]

@@ -2,15 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{AbortError, Read, View};
+use raft_store_core::{AbortError, Key, Read, View};
 
 use super::attempt::{SenderProcess, is_interrupted};
-use super::queue::{self, MessagesByQueue, Queue};
+use super::deleted_realms::{is_realm_deleted, without_deleted_realms};
+use super::queue::{self, IN_DOUBT_RANK, MessagesByQueue, Queue};
 use super::record::{
     MessageKey, MessageKind, MessageState, MessagesByDueTime, StoredMessage, UnsettledByState, UnsettledMessages,
     WaitingMessages, is_available,
 };
 use crate::ids::MessageId;
+use crate::realms::realm;
 
 /// Number of messages read at once per queue and priority. It exceeds the number that may be sent to one destination
 /// concurrently.
@@ -29,6 +31,8 @@ pub struct DueMessages {
     pub due: Vec<StoredMessage>,
     /// The messages past their deadline, to be [marked as failed](super::mark_expired).
     pub expired: Vec<MessageKey>,
+    /// The realms whose queues could not be read. The name is empty for the cluster's own messages.
+    pub unreadable_realms: Vec<String>,
 }
 
 impl DueMessages {
@@ -43,20 +47,49 @@ impl DueMessages {
     }
 }
 
-/// Lists the messages that are due. A long queue hides neither another queue nor its own more urgent messages.
+/// Lists the messages that are due. A long queue hides neither another queue nor its own more urgent messages, and a
+/// queue that cannot be read does not hide those of other realms.
 ///
 /// # Errors
 /// When storage fails.
 pub fn list_due(view: &View<'_>) -> Result<DueMessages, AbortError> {
-    if !queue::is_indexed(view)? {
-        return list_due_by_destination(view);
-    }
+    let mut messages = if queue::is_indexed(view)? {
+        list_due_by_queue(view, &()).or_else(|_| list_due_by_realm(view))?
+    } else {
+        list_due_by_destination(view)?
+    };
+    messages.due = without_deleted_realms(view, messages.due)?;
+    Ok(messages)
+}
+
+/// Returns the first waiting messages of the queue and priority that start with `head`.
+fn read_first_page(view: &View<'_>, head: &StoredMessage) -> Result<Vec<StoredMessage>, AbortError> {
+    let prefix = (Queue::from_message(&head.key, &head.row)?.to_key(), head.row.priority().stored());
+    view.page_index::<MessagesByQueue>(&prefix, None, PAGE_SIZE)
+}
+
+fn list_due_by_queue(view: &View<'_>, prefix: &impl Key) -> Result<DueMessages, AbortError> {
     let mut messages = DueMessages::default();
-    let now_ms = view.now().0;
-    for head in queue::list_heads(view)? {
+    for head in queue::list_heads(view, prefix)? {
         if head.row.is_due(view.now()) {
-            let prefix = (Queue::from_message(&head.key, &head.row)?.to_key(), head.row.priority().stored());
-            messages.add_page(view.page_index::<MessagesByQueue>(&prefix, None, PAGE_SIZE)?, now_ms);
+            messages.add_page(read_first_page(view, &head)?, view.now().0);
+        }
+    }
+    Ok(messages)
+}
+
+/// Lists the due messages of each realm separately. This also reads the realms that have none, so it is done only after
+/// an error.
+fn list_due_by_realm(view: &View<'_>) -> Result<DueMessages, AbortError> {
+    let mut messages = DueMessages::default();
+    let realm_names = realm::list(view)?.into_iter().map(|realm| realm.key.to_string());
+    for name in std::iter::once(String::new()).chain(realm_names) {
+        match list_due_by_queue(view, &name) {
+            Ok(DueMessages { due, expired, .. }) => {
+                messages.due.extend(due);
+                messages.expired.extend(expired);
+            }
+            Err(_) => messages.unreadable_realms.push(name),
         }
     }
     Ok(messages)
@@ -111,7 +144,7 @@ pub struct OutboxCounts {
     pub in_doubt: usize,
 }
 
-/// Counts the pending messages of each kind.
+/// Counts the pending messages of each kind, except those of deleted realms.
 ///
 /// # Errors
 /// When storage fails.
@@ -124,7 +157,25 @@ pub fn count_by_kind(view: &View<'_>) -> Result<BTreeMap<MessageKind, OutboxCoun
         let in_doubt = view.count_bound::<UnsettledMessages>(&(MessageState::InDoubt.stored(), kind.stored()))?;
         Ok((*kind, OutboxCounts { waiting, in_doubt }))
     };
-    MessageKind::ALL.iter().map(count_messages).collect()
+    let mut counts: BTreeMap<MessageKind, OutboxCounts> =
+        MessageKind::ALL.iter().map(count_messages).collect::<Result<_, _>>()?;
+    if !queue::is_indexed(view)? {
+        return Ok(counts);
+    }
+    for head in queue::list_heads(view, &())? {
+        if is_realm_deleted(view, &head.key.0)? {
+            let queue = Queue::from_message(&head.key, &head.row)?;
+            let OutboxCounts { waiting, in_doubt } = counts.entry(queue.kind).or_default();
+            let (total, rank) = if head.row.has_state(MessageState::Waiting) {
+                (waiting, head.row.priority().stored())
+            } else {
+                (in_doubt, IN_DOUBT_RANK)
+            };
+            let held = view.count_index::<MessagesByQueue>(&(queue.to_key(), rank), *total)?;
+            *total -= held;
+        }
+    }
+    Ok(counts)
 }
 
 /// Whether email delivery is stuck and needs attention: the emails at the head of the queue have waited longer than an
@@ -138,6 +189,16 @@ pub fn is_email_stuck(view: &View<'_>) -> Result<bool, AbortError> {
     }
     let now_ms = view.now().0;
     let first = view.page_index::<MessagesByDueTime>(&(MessageKind::Mail.stored(),), None, PAGE_SIZE)?;
+    let page_length = first.len();
+    let mut first = without_deleted_realms(view, first)?;
+    if first.len() < page_length && queue::is_indexed(view)? {
+        // A deleted realm's emails stay at the head, and may hide those of all other realms.
+        for head in without_deleted_realms(view, queue::list_heads(view, &())?)? {
+            if head.row.kind()? == MessageKind::Mail && head.row.has_state(MessageState::Waiting) {
+                first.extend(read_first_page(view, &head)?);
+            }
+        }
+    }
     Ok(first.iter().any(|stored| {
         let threshold_ms =
             if stored.row.deferrals == 0 || stored.row.relay_failed { STUCK_AFTER_MS } else { DEFERRED_STUCK_AFTER_MS };

@@ -2,10 +2,14 @@
 
 use std::cmp::Reverse;
 
-use raft_store_core::{AbortError, Read, View};
+use raft_store_core::{AbortError, Index as _, Read, View, backfill};
 
 use super::content::{self, MessageContent};
-use super::record::{MessageKey, MessageKind, MessageState, Outbox, OutboxMessage, StoredMessage, is_available};
+use super::recent_emails::EmailsByRecipient;
+use super::record::{
+    MessageKey, MessageKind, MessageState, MessagesByDueTime, Outbox, OutboxMessage, StoredMessage, UnsettledByState,
+    is_available,
+};
 use super::shared_limit;
 use crate::access::Caller;
 use crate::ids::MessageId;
@@ -13,6 +17,8 @@ use crate::realms::realm;
 
 /// Number of messages read per batch.
 const BATCH_SIZE: usize = 1_000;
+/// The states that are not final. Each of them has an index.
+const PENDING_STATES: [MessageState; 3] = [MessageState::Waiting, MessageState::InFlight, MessageState::InDoubt];
 
 /// A message, with its content if that is still stored.
 #[derive(Clone, Debug)]
@@ -35,12 +41,22 @@ pub fn list(
     caller: &Caller,
 ) -> Result<Vec<StoredMessage>, AbortError> {
     caller.require_operator()?;
-    let mut messages: Vec<StoredMessage> = Vec::new();
     if !is_available(view) {
-        return Ok(messages);
+        return Ok(Vec::new());
+    }
+    if states.iter().all(|state| PENDING_STATES.contains(state)) {
+        return list_pending(view, kind, states, limit);
     }
     let is_match =
         |row: &OutboxMessage| row.kind == u32::from(kind.stored()) && states.iter().any(|state| row.has_state(*state));
+    // Most emails were sent, so the newest ones soon fill the list. Rare states are found faster by a plain scan.
+    if kind == MessageKind::Mail
+        && states.contains(&MessageState::Sent)
+        && backfill::is_readable::<EmailsByRecipient>(view)?
+    {
+        return list_emails(view, &is_match, limit);
+    }
+    let mut messages = Vec::new();
     let mut after: Option<MessageKey> = None;
     loop {
         let batch = view.scan::<Outbox>(&(), after.as_ref(), BATCH_SIZE)?;
@@ -49,9 +65,68 @@ pub fn list(
         messages.extend(batch.into_iter().filter(|stored| is_match(&stored.row)));
         // A large realm may have sent a million messages in the last days, so only the requested number is kept in
         // memory.
-        messages.sort_unstable_by_key(|stored| Reverse(stored.key.1));
-        messages.truncate(limit);
+        keep_newest(&mut messages, limit);
     }
+}
+
+fn keep_newest(messages: &mut Vec<StoredMessage>, limit: usize) {
+    messages.sort_unstable_by_key(|stored| Reverse(stored.key.1));
+    messages.truncate(limit);
+}
+
+/// Lists the newest messages in some of the [`PENDING_STATES`].
+fn list_pending(
+    view: &View<'_>,
+    kind: MessageKind,
+    states: &[MessageState],
+    limit: usize,
+) -> Result<Vec<StoredMessage>, AbortError> {
+    let mut keys = Vec::new();
+    for state in PENDING_STATES.into_iter().filter(|state| states.contains(state)) {
+        keys.extend(if state == MessageState::Waiting {
+            view.list_index_keys::<MessagesByDueTime>(&(kind.stored(),), usize::MAX)?
+        } else {
+            view.list_index_keys::<UnsettledByState>(&(state.stored(), kind.stored()), usize::MAX)?
+        });
+    }
+    keys.sort_unstable_by_key(|key: &MessageKey| Reverse(key.1));
+    keys.iter().filter_map(|key| view.get::<Outbox>(key).transpose()).take(limit).collect()
+}
+
+/// Lists the newest matching emails, by merging the newest of each realm that has messages.
+fn list_emails(
+    view: &View<'_>,
+    is_match: &impl Fn(&OutboxMessage) -> bool,
+    limit: usize,
+) -> Result<Vec<StoredMessage>, AbortError> {
+    let mut emails = Vec::new();
+    let mut after: Option<MessageKey> = None;
+    while let Some(first) = view.scan::<Outbox>(&(), after.as_ref(), 1)?.pop() {
+        emails.extend(list_realm_emails(view, &first.key.0, is_match, limit)?);
+        keep_newest(&mut emails, limit);
+        after = Some((first.key.0, MessageId([u8::MAX; 16])));
+    }
+    Ok(emails)
+}
+
+/// Lists a realm's matching emails, newest first, until there are at least `limit`.
+fn list_realm_emails(
+    view: &View<'_>,
+    realm: &str,
+    is_match: &impl Fn(&OutboxMessage) -> bool,
+    limit: usize,
+) -> Result<Vec<StoredMessage>, AbortError> {
+    let prefix = (realm.to_owned(), String::new());
+    let mut emails = Vec::new();
+    let (mut index_key, mut record_key) = (None, None);
+    while emails.len() < limit {
+        let page = view.page_index::<EmailsByRecipient>(&prefix, index_key.as_ref().zip(record_key.as_ref()), limit)?;
+        let Some(last) = page.last() else { break };
+        index_key = EmailsByRecipient::keys(&last.key, &last.row).into_iter().find(|key| key.1.is_empty());
+        record_key = Some(last.key.clone());
+        emails.extend(page.into_iter().filter(|stored| is_match(&stored.row)));
+    }
+    Ok(emails)
 }
 
 /// Finds the key of a message in any realm.
@@ -77,4 +152,46 @@ pub fn load_entry(read: &impl Read, key: &MessageKey, caller: &Caller) -> Result
     caller.require_operator()?;
     let Some(message) = read.get::<Outbox>(key)? else { return Ok(None) };
     Ok(Some(OutboxEntryView { message, content: content::load(read, key)? }))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::ops::Range;
+
+    use super::*;
+    use crate::testing::{TestRealm, root};
+
+    /// Adds emails whose IDs consist of these numbers.
+    fn add_emails(fixture: &TestRealm, realm: &str, numbers: Range<u8>, state: MessageState) {
+        let (kind, state) = (MessageKind::Mail.stored().into(), state.stored().into());
+        let row = OutboxMessage { kind, state, to: "mira@example.org".into(), ..OutboxMessage::default() };
+        for number in numbers {
+            let key = (realm.to_owned(), MessageId([number; 16]));
+            fixture.commit(|tx| tx.put::<Outbox>(key.clone(), row.clone()).unwrap().unwrap());
+        }
+    }
+
+    /// Returns the numbers of the three newest emails, and the number of pairs read.
+    fn list_newest(fixture: &TestRealm, states: &[MessageState]) -> (Vec<u8>, u64) {
+        let before = fixture.store.pairs_read();
+        let emails = fixture.store.with_view(|view| list(view, MessageKind::Mail, states, 3, &root())).unwrap();
+        (emails.iter().map(|email| email.key.1.0[0]).collect(), fixture.store.pairs_read() - before)
+    }
+
+    #[test]
+    fn newest_emails_of_all_realms_are_listed_without_reading_older_ones() {
+        let fixture = TestRealm::new();
+        add_emails(&fixture, "vo", 150..200, MessageState::Sent);
+        add_emails(&fixture, "vo", 200..204, MessageState::Waiting);
+        add_emails(&fixture, "", 204..205, MessageState::InDoubt);
+        add_emails(&fixture, "other", 205..206, MessageState::Failed);
+        let filters = [MessageState::ALL, &[MessageState::Sent], &[MessageState::Waiting], &PENDING_STATES];
+        let list_each = || filters.map(|states| list_newest(&fixture, states));
+        let before = list_each();
+        let numbers = before.clone().map(|(numbers, _)| numbers);
+        assert_eq!(numbers, [[205, 204, 203], [199, 198, 197], [203, 202, 201], [204, 203, 202]]);
+        add_emails(&fixture, "vo", 1..150, MessageState::Sent);
+        assert_eq!(list_each(), before);
+        assert_eq!(list_newest(&fixture, &[MessageState::Failed]).0, [205]);
+    }
 }

@@ -18,6 +18,7 @@
 mod attempt;
 mod budget;
 mod content;
+mod deleted_realms;
 mod due;
 mod enqueue;
 mod list;
@@ -40,6 +41,7 @@ pub use budget::{
     is_rejecting,
 };
 pub use content::{EmailContent, LogoutContent, MessageContent, WebhookContent};
+pub use deleted_realms::is_realm_deleted;
 pub use due::{DueMessages, OutboxCounts, count_by_kind, is_email_stuck, list_due, list_interrupted};
 pub use enqueue::{MAX_CONTENT_BYTES, NewMessage, OutboxError, enqueue};
 pub use list::{OutboxEntryView, find_key, list, load_entry};

@@ -2,7 +2,7 @@
 //! attempts from another.
 
 use raft_store_core::backfill::{self, IndexBackfill};
-use raft_store_core::{AbortError, ClusterLevel, Index, IndexId, Read as _, View};
+use raft_store_core::{AbortError, ClusterLevel, Index, IndexId, Key, Read as _, View};
 
 use super::record::{MessageKey, MessageKind, MessageState, Outbox, OutboxMessage, StoredMessage};
 use crate::ids::{MessageId, RealmId};
@@ -81,13 +81,14 @@ pub(super) fn is_indexed(view: &View<'_>) -> Result<bool, AbortError> {
         && backfill::is_complete(view, &IndexBackfill::for_index::<MessagesByQueue>())?)
 }
 
-/// Returns the first message of each rank of each queue. Reads one message for each, however many are waiting behind
-/// it.
-pub(super) fn list_heads(view: &View<'_>) -> Result<Vec<StoredMessage>, AbortError> {
+/// Returns the first message of each rank of each queue under a prefix, which is empty or a realm's name. Reads one
+/// message for each, however many are waiting behind it.
+pub(super) fn list_heads(view: &View<'_>, prefix: &impl Key) -> Result<Vec<StoredMessage>, AbortError> {
     let last_id = (String::new(), MessageId([0xff; 16]));
     let mut heads = Vec::new();
     let mut cursor = None;
-    while let Some(head) = view.page_index::<MessagesByQueue>(&(), cursor.as_ref().map(|key| (key, &last_id)), 1)?.pop()
+    while let Some(head) =
+        view.page_index::<MessagesByQueue>(prefix, cursor.as_ref().map(|key| (key, &last_id)), 1)?.pop()
     {
         let rank = rank(&head.row).ok_or_else(|| AbortError::corrupt(MessagesByQueue::NAME))?;
         cursor = Some((Queue::from_message(&head.key, &head.row)?.to_key(), rank, u64::MAX));

@@ -10,9 +10,10 @@ use crate::RecordKey as _;
 use crate::access::{Caller, WriteAccess};
 use crate::events::audit::AuditEventBody;
 use crate::events::subscription::SubscriptionsOfRealm;
-use crate::ids::{GroupId, RealmId, UserId};
+use crate::ids::{GroupId, RealmId, SourceId, UserId};
 use crate::users::admin_role::RoleHolder;
-use crate::users::{group, user};
+use crate::users::user::managed_fields;
+use crate::users::{group, identity_source, user};
 
 /// Maximum number of users, groups, audit events or scheduled events per transaction.
 const BATCH_SIZE: usize = 100;
@@ -22,24 +23,26 @@ const BATCH_SIZE: usize = 100;
 pub struct ScheduleCursor {
     /// The last audit event that is in the schedule; `None` before the first step.
     position: Option<u64>,
-    scan: InitialScan,
+    scan: HolderScan,
 }
 
 /// The pass over all users and groups, with the last one that it has read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum InitialScan {
+enum HolderScan {
     Users(Option<UserId>),
     Groups(Option<GroupId>),
+    /// A pass over only the users of the identity source that the audit event with this number updated.
+    SourceUsers(u64, Option<UserId>),
     Complete,
 }
 
-impl Default for InitialScan {
+impl Default for HolderScan {
     fn default() -> Self {
         Self::Users(None)
     }
 }
 
-impl InitialScan {
+impl HolderScan {
     fn next_page(&mut self, view: &View<'_>, realm: &RealmId) -> Result<Vec<RoleHolder>, AbortError> {
         Ok(match *self {
             Self::Users(after) => {
@@ -52,9 +55,33 @@ impl InitialScan {
                 *self = page.last().map_or(Self::Complete, |last| Self::Groups(Some(last.id())));
                 page.iter().map(|group| RoleHolder::Group(group.id())).collect()
             }
+            Self::SourceUsers(event, after) => {
+                let Some(source) = load_updated_source(view, realm, event)? else {
+                    *self = Self::default();
+                    return Ok(Vec::new());
+                };
+                let page = managed_fields::list_by_source(view, realm, &source, after, BATCH_SIZE)?;
+                *self = page.last().map_or(Self::Complete, |last| Self::SourceUsers(event, Some(last.id())));
+                page.iter().map(|user| RoleHolder::User(user.id())).collect()
+            }
             Self::Complete => Vec::new(),
         })
     }
+}
+
+/// Returns the identity source that an audit event updated, or `None` if the event is no longer stored.
+fn load_updated_source(view: &View<'_>, realm: &RealmId, number: u64) -> Result<Option<SourceId>, AbortError> {
+    let stored = view.audit_events(realm.as_str(), number, 1)?.pop().filter(|event| event.number == number);
+    let Some(event) = stored else { return Ok(None) };
+    let body = serde_json::from_slice::<AuditEventBody<'_>>(&event.body).ok();
+    Ok(body.and_then(|body| SourceId::parse(&body.object).ok()))
+}
+
+/// Returns whether an identity source limits the time for which its sign-ins are trusted. If it does not, its users
+/// need no new entries, and their outdated ones cause no event.
+fn limits_login_validity(view: &View<'_>, realm: &RealmId, source: &str) -> Result<bool, AbortError> {
+    let Ok(id) = SourceId::parse(source) else { return Ok(false) };
+    Ok(identity_source::get(view, realm, &id)?.is_some_and(|source| source.row.login_validity_ms != 0))
 }
 
 /// Returns the entries of a holder's schedule that must change; `None` removes one. An entry that is due is kept for
@@ -124,7 +151,7 @@ impl ScheduleCursor {
             return Ok(false);
         }
         let is_behind =
-            self.scan != InitialScan::Complete || self.position != Some(view.audit_head(realm.as_str())?.count);
+            self.scan != HolderScan::Complete || self.position != Some(view.audit_head(realm.as_str())?.count);
         Ok((is_behind && view.count_bound::<SubscriptionsOfRealm>(realm)? != 0)
             || !list_due(view, realm, 1)?.is_empty())
     }
@@ -142,9 +169,10 @@ impl ScheduleCursor {
             let Ok(AuditEventBody { event_name, object, changes, .. }) = serde_json::from_slice(&event.body) else {
                 continue;
             };
-            if event_name == "idm.update" {
-                // The time for which its sign-ins are trusted may have changed.
-                self.scan = InitialScan::default();
+            if event_name == "idm.update" && limits_login_validity(view, realm, &object)? {
+                // The limit may have changed. Only a full pass can replace one that is still running.
+                let is_idle = self.scan == HolderScan::Complete;
+                self.scan = if is_idle { HolderScan::SourceUsers(event.number, None) } else { HolderScan::default() };
             }
             let user = if event_name.starts_with("user.") || changes.get("identity_manager").is_some() {
                 Some(&*object)
@@ -160,6 +188,23 @@ impl ScheduleCursor {
         Ok((self, holders))
     }
 
+    /// Like [`Self::step`], but without a transaction. Returns `None` if the step has something to write.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn step_without_writing(self, view: &View<'_>, realm: &RealmId) -> Result<Option<Self>, AbortError> {
+        if !list_due(view, realm, 1)?.is_empty() {
+            return Ok(None);
+        }
+        let (advanced, holders) = self.advance(view, realm)?;
+        for holder in holders {
+            if !compute_corrections(view, realm, holder)?.is_empty() {
+                return Ok(None);
+            }
+        }
+        Ok(Some(advanced))
+    }
+
     /// Takes one step, and returns the cursor for the next.
     ///
     /// # Errors
@@ -172,5 +217,50 @@ impl ScheduleCursor {
         let (advanced, holders) = self.advance(tx.unguarded(), realm)?;
         let next = if reschedule(tx, realm, holders)? { advanced } else { self };
         Ok(if tx.has_written() { TxDecision::Commit(next) } else { TxDecision::NoWrite(next) })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::testing::{TestRealm, root, vo};
+    use crate::users::identity_source::{IdentitySource, IdentitySources};
+    use crate::users::user::{SourceLink, User, Users};
+
+    /// Advances the cursor until no pass is running, and returns the users and groups that it visited.
+    fn catch_up(fixture: &TestRealm, cursor: &mut ScheduleCursor) -> Vec<RoleHolder> {
+        let mut visited = Vec::new();
+        loop {
+            let (next, holders) = fixture.store.with_view(|view| cursor.advance(view, &vo())).unwrap();
+            *cursor = next;
+            visited.extend(holders);
+            if cursor.scan == HolderScan::Complete {
+                return visited;
+            }
+        }
+    }
+
+    #[test]
+    fn update_of_an_identity_source_revisits_only_its_users_and_only_if_it_limits_sign_ins() {
+        let fixture = TestRealm::new();
+        for (number, name) in [(1, "uni"), (2, "lab")] {
+            let link = SourceLink { source_id: name.into(), ..SourceLink::default() };
+            let row = User { user_name: name.into(), managed: Some(Box::new(link)), ..User::default() };
+            fixture.commit(|tx| tx.put::<Users>((vo(), UserId([number; 16])), row.clone()).unwrap().unwrap());
+        }
+        let mut cursor = ScheduleCursor::default();
+        assert_eq!(catch_up(&fixture, &mut cursor).len(), 2);
+        for (login_validity_ms, expected) in [(1_000, vec![RoleHolder::User(UserId([1; 16]))]), (0, Vec::new())] {
+            fixture.commit(|tx| {
+                let (realm, caller) = (vo(), root());
+                let row = IdentitySource { login_validity_ms, ..IdentitySource::default() };
+                tx.put::<IdentitySources>((vo(), SourceId::parse("uni").unwrap()), row).unwrap().unwrap();
+                let write_access = WriteAccess::from_verified_secret(&realm, &caller);
+                write_access.record_event(tx, "idm.update", "uni", json!({})).unwrap();
+            });
+            assert_eq!(catch_up(&fixture, &mut cursor), expected);
+        }
     }
 }

@@ -55,6 +55,11 @@ impl ClientTokenCounter {
         }
     }
 
+    /// Discards the counts of a deleted realm.
+    pub fn discard(&self, realm: &RealmId) {
+        self.0.lock().remove(realm);
+    }
+
     /// Returns and resets the counts.
     pub fn drain(&self) -> Vec<ClientTokenCount> {
         let realms = std::mem::take(&mut *self.0.lock());

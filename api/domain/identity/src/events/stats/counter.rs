@@ -86,6 +86,11 @@ impl UsageCounter {
         self.0.lock().get(realm).cloned().unwrap_or_default()
     }
 
+    /// Discards the counts of a deleted realm.
+    pub fn discard(&self, realm: &RealmId) {
+        self.0.lock().remove(realm);
+    }
+
     /// Returns and resets the counts.
     pub fn drain(&self) -> Vec<(RealmId, UsageCounts)> {
         std::mem::take(&mut *self.0.lock()).into_iter().collect()

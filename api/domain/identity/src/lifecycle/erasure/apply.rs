@@ -1,5 +1,6 @@
 //! Applies the steps of an erasure.
 
+use raft_store_core::limits::MAX_MUTATIONS;
 use raft_store_core::{AbortError, AuditChain, Key as _, Read as _, StoredRecord, TableId, Tx, TxDecision};
 use serde_json::{Value, json};
 
@@ -7,7 +8,7 @@ use super::identifiers::UserIdentifiers;
 use super::record::{ErasedUser, ErasedUsers, RemovalCount, UserTraces};
 use super::scan::ErasureStep;
 use super::table_scanner::{ClearOutcome, DeletionRule};
-use super::{manager_attribute, sets};
+use super::{manager_attribute, redact, sets};
 use crate::access::Caller;
 use crate::events::outbox::{MessageContents, MessageKey};
 use crate::events::{audit, event};
@@ -92,11 +93,15 @@ pub fn apply_step(
             let registration_requests = registration_requests.iter().map(|id| id.0.to_vec()).collect();
             row.traces = row.traces.map(|traces| UserTraces { ips, registration_requests, ..traces });
         }
-        ErasureStep::Events(chain, redacted) => {
-            for (number, body) in redacted {
-                audit::redact(tx, chain, *number, body.clone())?;
+        ErasureStep::Events(chain, numbers) => {
+            for number in numbers {
+                if tx.mutation_count() >= MAX_MUTATIONS / 2 {
+                    outcome = StepOutcome::Repeat;
+                    break;
+                }
+                let is_redacted = audit::redact(tx, chain, *number, |body| redact::redact_body(body, &identifiers))?;
+                row.add_removed("audit events", usize::from(is_redacted));
             }
-            row.add_removed("audit events", redacted.len());
         }
         ErasureStep::Markers(markers) => markers.iter().for_each(|marker| tx.forget_marker::<ConsentNotBefore>(marker)),
         ErasureStep::Finish => {

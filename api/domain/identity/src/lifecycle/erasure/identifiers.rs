@@ -68,6 +68,11 @@ impl UserIdentifiers {
         }))
     }
 
+    /// Iterates over the email addresses and the author name that are searched for, in lower case.
+    pub(super) fn texts(&self) -> impl Iterator<Item = &[u8]> {
+        self.patterns.iter().filter_map(|pattern| pattern.in_key.get(..pattern.length))
+    }
+
     fn id_encodings(id: UserId) -> [Vec<u8>; 2] {
         [id.0.to_vec(), id.to_string().into_bytes()]
     }

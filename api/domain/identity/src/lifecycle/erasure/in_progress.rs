@@ -20,13 +20,13 @@ pub fn list_in_progress(view: &View<'_>) -> Result<Vec<(RealmId, UserId)>, Abort
     Ok(view.scan_index::<ErasuresInProgress>(&())?.into_iter().map(|erased| erased.key).collect())
 }
 
-/// Returns the original IDs of the users who are being erased.
-pub(crate) fn users_being_erased(view: &View<'_>) -> Result<BTreeSet<(RealmId, UserId)>, AbortError> {
+/// Returns the original IDs of the users of a realm who are being erased.
+pub(crate) fn users_being_erased(view: &View<'_>, realm: &RealmId) -> Result<BTreeSet<UserId>, AbortError> {
     let mut erasing = BTreeSet::new();
-    for key in list_in_progress(view)? {
-        let identifiers =
-            view.get::<ErasedUsers>(&key)?.as_ref().map(UserIdentifiers::from_erasure).transpose()?.flatten();
-        erasing.extend(identifiers.map(|identifiers| (key.0, identifiers.id)));
+    if view.level() >= ErasedUsers::SINCE {
+        for erased in view.scan_index::<ErasuresInProgress>(realm)? {
+            erasing.extend(UserIdentifiers::from_erasure(&erased)?.map(|identifiers| identifiers.id));
+        }
     }
     Ok(erasing)
 }

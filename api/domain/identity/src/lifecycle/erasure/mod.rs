@@ -10,11 +10,13 @@
 
 mod after_restore;
 mod apply;
+mod audit_scan;
 mod fingerprint;
 mod identifiers;
 mod in_progress;
 mod lookup;
 mod manager_attribute;
+mod mention_index;
 mod notice;
 mod readmit;
 mod recognise;
@@ -29,6 +31,8 @@ mod table_scanner;
 mod after_restore_test;
 #[cfg(test)]
 mod recognise_test;
+#[cfg(test)]
+mod scan_test;
 #[cfg(test)]
 mod tests;
 

@@ -9,14 +9,12 @@ use memchr::memmem;
 use serde_json::Value;
 
 use super::identifiers::UserIdentifiers;
+use crate::events::audit::{AUTHOR_FIELDS, AuditTerm};
 use crate::events::event::AuditEventBody;
 use crate::ids::RequestId;
 
-/// The members of an event's details that hold the actor's name in human-readable form.
-const AUTHOR_FIELDS: [&str; 2] = ["author", "left_out"];
-
 /// Returns an event's IP address, and whether the user caused the event. Also records the ID of any registration
-/// request for the user's account, because later events mention only that ID. Events must therefore be passed in order.
+/// request for the user's account, because later events mention only that ID.
 pub(super) fn inspect_origin(body: &[u8], identifiers: &mut UserIdentifiers) -> Option<(IpAddr, bool)> {
     let event: AuditEventBody<'_> = serde_json::from_slice(body).ok()?;
     let is_registration = event.changes.get("account").is_some_and(|account| *account == identifiers.id.to_string());
@@ -69,7 +67,8 @@ fn redact_rejection(rejections: &mut Value, identifiers: &UserIdentifiers) {
 }
 
 impl UserIdentifiers {
-    fn ids(&self) -> impl Iterator<Item = String> {
+    /// Iterates over the IDs by which events refer to the user.
+    pub(super) fn ids(&self) -> impl Iterator<Item = String> {
         std::iter::once(self.id.to_string()).chain(self.registration_requests.iter().map(ToString::to_string))
     }
 
@@ -89,6 +88,13 @@ impl UserIdentifiers {
     /// Returns the networks of the user's IP addresses, as rejected attempts record them.
     fn networks(&self) -> impl Iterator<Item = IpAddr> {
         self.ips.iter().map(|ip| crate::events::rejection::source_network(*ip))
+    }
+
+    /// Returns the terms under which the audit index lists every event that [`redact_body`] changes.
+    pub(super) fn audit_terms(&self) -> Vec<AuditTerm> {
+        let ips = self.ips.iter().copied().map(AuditTerm::Ip).chain(self.networks().map(AuditTerm::Network));
+        let author = (!self.user_name.is_empty()).then(|| AuditTerm::Author(self.user_name.clone()));
+        self.ids().map(AuditTerm::Id).chain(ips).chain(author).collect()
     }
 
     /// Whether the body might mention the user, and is worth parsing.

@@ -6,31 +6,31 @@ use std::net::IpAddr;
 use raft_store_core::{AbortError, AuditChain, Read as _, View};
 
 use super::apply::deletion_rule;
+use super::audit_scan::AuditScan;
 use super::identifiers::UserIdentifiers;
 use super::record::ErasedUsers;
-use super::table_scanner::ScanPage;
-use super::{redact, sets};
-use crate::events::audit;
+use super::table_scanner::BATCH_SIZE;
+use super::{mention_index, sets};
 use crate::ids::{ClientId, RealmId, RequestId, UserId};
 use crate::tables::{PERSONAL_DATA, SEARCHES};
 
-/// Number of audit events read per batch.
-const EVENT_BATCH_SIZE: usize = if cfg!(test) { 7 } else { 2_000 };
 /// Number of records or audit events that one step changes. Each takes about ten of the 1024 mutations that a
 /// transaction may hold.
-const MAX_CHANGES_PER_STEP: usize = if cfg!(test) { 2 } else { 50 };
+pub(super) const MAX_CHANGES_PER_STEP: usize = if cfg!(test) { 2 } else { 50 };
 
-/// The position of the scan.
-#[derive(Clone, Debug)]
+/// The position of the scan. Tables are identified by their position in the list of all tables.
+#[derive(Debug)]
 enum ScanPosition {
     /// At the records that a deletion also removes.
     Records,
-    /// In a table, after a key.
+    /// Before the first table from this one on that can mention a user.
+    NextTable(usize),
+    /// In a table without an index of mentions, after a key.
     Table(usize, Option<Vec<u8>>),
-    /// In the realm's audit log, after this many events, collecting the user's IP addresses.
-    Ips(u64),
-    /// In an audit log, after this many events, redacting them.
-    Events(AuditChain, u64),
+    /// In a table with such an index, with the keys that remain to be examined.
+    Candidates(usize, BTreeSet<Vec<u8>>),
+    /// In the audit log.
+    Audit(AuditScan),
     /// At the keys of sets and markers.
     Sets,
     /// The scan is complete.
@@ -46,8 +46,8 @@ pub enum ErasureStep {
     Table(usize, Vec<Vec<u8>>),
     /// Records the IP addresses that only this user came from, and the IDs of their registration requests.
     Traces(Vec<IpAddr>, Vec<RequestId>),
-    /// Replaces these audit events with their redacted bodies.
-    Events(AuditChain, Vec<(u64, Vec<u8>)>),
+    /// Redacts the audit events with these numbers.
+    Events(AuditChain, Vec<u64>),
     /// Removes these markers.
     Markers(Vec<(RealmId, UserId, ClientId)>),
     /// Removes the remaining keys, and completes the erasure.
@@ -65,132 +65,110 @@ pub enum ScanOutcome {
     Finished,
 }
 
-/// The progress of an erasure's scan. It is known only to this process: another one starts from the beginning.
+/// The progress of an erasure's scan. It is known only to this process. Another one starts from the beginning, and no
+/// longer finds the traces that are already removed.
 #[derive(Debug)]
 pub struct ErasureScan {
     key: (RealmId, UserId),
     position: ScanPosition,
-    /// The IP addresses that the user came from. The next field holds those of all other callers.
-    own_ips: BTreeSet<IpAddr>,
-    other_ips: BTreeSet<IpAddr>,
-    /// The user's registration requests found in the audit log so far.
-    registration_requests: BTreeSet<RequestId>,
 }
+
+/// The position after a batch, and the step that the batch needs.
+type BatchResult = Result<(ScanPosition, Option<ErasureStep>), AbortError>;
 
 impl ErasureScan {
     /// Starts a scan for the erasure with this key.
     #[must_use]
     pub const fn new(key: (RealmId, UserId)) -> Self {
-        Self {
-            key,
-            position: ScanPosition::Records,
-            own_ips: BTreeSet::new(),
-            other_ips: BTreeSet::new(),
-            registration_requests: BTreeSet::new(),
-        }
+        Self { key, position: ScanPosition::Records }
     }
 
     /// Scans the next batch of the state for traces. Batches are small, because scanning blocks everything else on its
     /// thread.
     ///
     /// # Errors
-    /// When storage fails.
+    /// When storage fails. The scan then starts from the beginning.
     pub fn scan_next(&mut self, view: &View<'_>) -> Result<ScanOutcome, AbortError> {
         let Some(erased) = view.get::<ErasedUsers>(&self.key)? else { return Ok(ScanOutcome::Finished) };
         let Some(identifiers) = UserIdentifiers::from_erasure(&erased)? else { return Ok(ScanOutcome::Finished) };
-        let step = match self.position.clone() {
-            ScanPosition::Records => {
-                self.position = ScanPosition::Table(0, None);
-                Some(ErasureStep::Records)
+        let realm = &self.key.0;
+        let (position, step) = match std::mem::replace(&mut self.position, ScanPosition::Records) {
+            ScanPosition::Records => (ScanPosition::NextTable(0), Some(ErasureStep::Records)),
+            ScanPosition::NextTable(first) => (enter_next_table(view, realm, &identifiers, first)?, None),
+            ScanPosition::Table(number, after) => scan_table(view, realm, &identifiers, number, after.as_deref())?,
+            ScanPosition::Candidates(number, keys) => examine_candidates(view, &identifiers, number, keys)?,
+            ScanPosition::Audit(mut scan) => {
+                let step = scan.scan_next(view, identifiers)?;
+                (if scan.is_complete() { ScanPosition::Sets } else { ScanPosition::Audit(scan) }, step)
             }
-            ScanPosition::Table(number, after) => self.scan_table(view, &identifiers, number, after.as_deref())?,
-            ScanPosition::Ips(after) => self.scan_ips(view, identifiers, after)?,
-            ScanPosition::Events(chain, after) => self.scan_events(view, &identifiers, chain, after)?,
-            ScanPosition::Sets => match sets::list_consent_markers(view, &self.key.0, identifiers.id)? {
-                markers if markers.is_empty() => {
-                    self.position = ScanPosition::End;
-                    Some(ErasureStep::Finish)
-                }
-                markers => Some(ErasureStep::Markers(markers)),
+            ScanPosition::Sets => match sets::list_consent_markers(view, realm, identifiers.id)? {
+                markers if markers.is_empty() => (ScanPosition::End, Some(ErasureStep::Finish)),
+                markers => (ScanPosition::Sets, Some(ErasureStep::Markers(markers))),
             },
-            ScanPosition::End => return Ok(ScanOutcome::Finished),
+            ScanPosition::End => {
+                self.position = ScanPosition::End;
+                return Ok(ScanOutcome::Finished);
+            }
         };
+        self.position = position;
         Ok(step.map_or(ScanOutcome::Continue, ScanOutcome::Found))
     }
+}
 
-    fn scan_table(
-        &mut self,
-        view: &View<'_>,
-        identifiers: &UserIdentifiers,
-        number: usize,
-        after: Option<&[u8]>,
-    ) -> Result<Option<ErasureStep>, AbortError> {
-        let (Some((table, user_data)), Some((_, scanner))) = (PERSONAL_DATA.get(number), SEARCHES.get(number)) else {
-            self.position = ScanPosition::Ips(0);
-            return Ok(None);
-        };
-        let is_searched = deletion_rule(*table, user_data).is_some();
-        let mut page =
-            if is_searched { (scanner.scan)(view, &self.key.0, identifiers, after)? } else { ScanPage::default() };
-        if page.keys.len() > MAX_CHANGES_PER_STEP {
-            page.keys.truncate(MAX_CHANGES_PER_STEP);
-            page.next = page.keys.last().cloned();
-        }
-        self.position = match page.next {
-            Some(next) => ScanPosition::Table(number, Some(next)),
-            None => ScanPosition::Table(number + 1, None),
-        };
-        Ok(if page.keys.is_empty() { None } else { Some(ErasureStep::Table(number, page.keys)) })
-    }
+fn enter_next_table(
+    view: &View<'_>,
+    realm: &RealmId,
+    identifiers: &UserIdentifiers,
+    first: usize,
+) -> Result<ScanPosition, AbortError> {
+    let mut tables = PERSONAL_DATA.iter().enumerate().skip(first);
+    let Some((number, (table, _))) = tables.find(|(_, (table, data))| deletion_rule(*table, data).is_some()) else {
+        return Ok(ScanPosition::Audit(AuditScan::new(realm, identifiers)));
+    };
+    Ok(match mention_index::find_candidates(view, realm, *table, identifiers)? {
+        Some(keys) => ScanPosition::Candidates(number, keys),
+        None => ScanPosition::Table(number, None),
+    })
+}
 
-    fn scan_ips(
-        &mut self,
-        view: &View<'_>,
-        mut identifiers: UserIdentifiers,
-        after: u64,
-    ) -> Result<Option<ErasureStep>, AbortError> {
-        identifiers.registration_requests.append(&mut self.registration_requests);
-        let realm = self.key.0.to_string();
-        let mut batch = view.audit_events(&realm, after + 1, EVENT_BATCH_SIZE)?;
-        audit::fill_redacted_bodies(view, &AuditChain::Realm(realm.clone()), &mut batch)?;
-        for (ip, is_own) in batch.iter().filter_map(|event| redact::inspect_origin(&event.body, &mut identifiers)) {
-            if is_own { &mut self.own_ips } else { &mut self.other_ips }.insert(ip);
-        }
-        if let Some(last) = batch.last() {
-            self.position = ScanPosition::Ips(last.number);
-            self.registration_requests = identifiers.registration_requests;
-            return Ok(None);
-        }
-        self.position = ScanPosition::Events(AuditChain::Realm(realm), 0);
-        let exclusive_ips = self.own_ips.difference(&self.other_ips).copied().chain(identifiers.ips.iter().copied());
-        Ok(Some(ErasureStep::Traces(exclusive_ips.collect(), identifiers.registration_requests.into_iter().collect())))
+fn scan_table(
+    view: &View<'_>,
+    realm: &RealmId,
+    identifiers: &UserIdentifiers,
+    number: usize,
+    after: Option<&[u8]>,
+) -> BatchResult {
+    let (_, scanner) = SEARCHES.get(number).ok_or_else(|| AbortError::corrupt("table of an erasure"))?;
+    let mut page = (scanner.scan)(view, realm, identifiers, after)?;
+    if page.keys.len() > MAX_CHANGES_PER_STEP {
+        page.keys.truncate(MAX_CHANGES_PER_STEP);
+        page.next = page.keys.last().cloned();
     }
+    let position =
+        page.next.map_or(ScanPosition::NextTable(number + 1), |next| ScanPosition::Table(number, Some(next)));
+    Ok((position, (!page.keys.is_empty()).then_some(ErasureStep::Table(number, page.keys))))
+}
 
-    fn scan_events(
-        &mut self,
-        view: &View<'_>,
-        identifiers: &UserIdentifiers,
-        chain: AuditChain,
-        after: u64,
-    ) -> Result<Option<ErasureStep>, AbortError> {
-        let mut batch = view.audit_events(chain.name(), after + 1, EVENT_BATCH_SIZE)?;
-        let Some(last) = batch.last().map(|event| event.number) else {
-            self.position = if chain == AuditChain::Cluster {
-                ScanPosition::Sets
-            } else {
-                ScanPosition::Events(AuditChain::Cluster, 0)
-            };
-            return Ok(None);
-        };
-        audit::fill_redacted_bodies(view, &chain, &mut batch)?;
-        let mut redacted: Vec<_> = batch
-            .iter()
-            .filter_map(|event| Some((event.number, redact::redact_body(&event.body, identifiers)?)))
-            .collect();
-        let has_more = redacted.len() > MAX_CHANGES_PER_STEP;
-        redacted.truncate(MAX_CHANGES_PER_STEP);
-        let scanned_through = redacted.last().filter(|_| has_more).map_or(last, |(number, _)| *number);
-        self.position = ScanPosition::Events(chain.clone(), scanned_through);
-        Ok(if redacted.is_empty() { None } else { Some(ErasureStep::Events(chain, redacted)) })
+fn examine_candidates(
+    view: &View<'_>,
+    identifiers: &UserIdentifiers,
+    number: usize,
+    mut candidates: BTreeSet<Vec<u8>>,
+) -> BatchResult {
+    let (_, scanner) = SEARCHES.get(number).ok_or_else(|| AbortError::corrupt("table of an erasure"))?;
+    let mut keys = Vec::new();
+    for key in std::iter::from_fn(|| candidates.pop_first()).take(BATCH_SIZE) {
+        if (scanner.is_mentioned_at)(view, &key, identifiers)? {
+            keys.push(key);
+        }
+        if keys.len() == MAX_CHANGES_PER_STEP {
+            break;
+        }
     }
+    let position = if candidates.is_empty() {
+        ScanPosition::NextTable(number + 1)
+    } else {
+        ScanPosition::Candidates(number, candidates)
+    };
+    Ok((position, (!keys.is_empty()).then_some(ErasureStep::Table(number, keys))))
 }

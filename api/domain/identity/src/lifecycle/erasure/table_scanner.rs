@@ -1,12 +1,12 @@
 //! Scans any table for records that mention a user.
 
-use raft_store_core::{AbortError, Key as _, Read as _, Row as _, Table, Tx, View};
+use raft_store_core::{AbortError, Key as _, Read as _, Row as _, StoredRecord, Table, Tx, View};
 
 use super::identifiers::UserIdentifiers;
 use crate::ids::RealmId;
 
 /// Number of records read per batch.
-const BATCH_SIZE: usize = if cfg!(test) { 3 } else { 1_000 };
+pub(super) const BATCH_SIZE: usize = if cfg!(test) { 3 } else { 1_000 };
 
 /// The result of scanning one batch of a table.
 #[derive(Debug, Default)]
@@ -18,6 +18,7 @@ pub(super) struct ScanPage {
 }
 
 type ScanFn = fn(&View<'_>, &RealmId, &UserIdentifiers, Option<&[u8]>) -> Result<ScanPage, AbortError>;
+type MentionFn = fn(&View<'_>, &[u8], &UserIdentifiers) -> Result<bool, AbortError>;
 type ClearFn = fn(&mut Tx<'_>, &[u8], &UserIdentifiers, DeletionRule) -> Result<ClearOutcome, AbortError>;
 
 /// The rule for which of a table's records that mention the user are deleted. The others are pseudonymised.
@@ -49,13 +50,15 @@ pub(crate) struct TraceScanner {
     pub(super) name: &'static str,
     /// Scans the next batch of a realm's records.
     pub(super) scan: ScanFn,
+    /// Returns whether the record at a key mentions the user.
+    pub(super) is_mentioned_at: MentionFn,
     /// Removes the user from one record.
     pub(super) clear: ClearFn,
 }
 
 impl TraceScanner {
     pub(crate) const fn for_table<T: Table>() -> Self {
-        Self { name: T::NAME, scan: scan_table::<T>, clear: clear_record::<T> }
+        Self { name: T::NAME, scan: scan_table::<T>, is_mentioned_at: is_mentioned_at::<T>, clear: clear_record::<T> }
     }
 }
 
@@ -68,10 +71,17 @@ fn scan_table<T: Table>(
     let after = after.map(T::Key::from_bytes).transpose()?;
     let records = view.scan::<T>(realm, after.as_ref(), BATCH_SIZE)?;
     let next = records.last().filter(|_| records.len() == BATCH_SIZE).map(|last| last.key.to_bytes());
-    let keys = records.iter().map(|record| (record.key.to_bytes(), record.row.encode_fields()));
-    let mentions_user = |bytes: &[u8]| identifiers.is_id_in(bytes) || identifiers.is_email_or_author_in(bytes);
-    let keys = keys.filter(|(key, fields)| mentions_user(key) || mentions_user(fields)).map(|(key, _)| key).collect();
-    Ok(ScanPage { keys, next })
+    let mentioning = records.iter().filter(|record| is_mentioned_in(record, identifiers));
+    Ok(ScanPage { keys: mentioning.map(|record| record.key.to_bytes()).collect(), next })
+}
+
+fn is_mentioned_at<T: Table>(view: &View<'_>, key: &[u8], identifiers: &UserIdentifiers) -> Result<bool, AbortError> {
+    Ok(view.get::<T>(&T::Key::from_bytes(key)?)?.is_some_and(|record| is_mentioned_in(&record, identifiers)))
+}
+
+fn is_mentioned_in<T: Table>(record: &StoredRecord<T>, identifiers: &UserIdentifiers) -> bool {
+    let parts = [record.key.to_bytes(), record.row.encode_fields()];
+    parts.iter().any(|bytes| identifiers.is_id_in(bytes) || identifiers.is_email_or_author_in(bytes))
 }
 
 fn clear_record<T: Table>(

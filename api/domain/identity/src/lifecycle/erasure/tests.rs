@@ -1,7 +1,7 @@
 //! Tests of the data that remains after a user is erased.
 
 use prost::Message as _;
-use raft_store_core::{AuditChain, DAY_MS, Read as _, Table as _, Timestamp};
+use raft_store_core::{AuditChain, ClusterLevel, DAY_MS, Read as _, Table as _, Timestamp};
 use serde_json::{Value, json};
 
 use super::*;
@@ -92,10 +92,17 @@ pub(super) fn certificate() -> NewCertificate {
 
 /// Creates a realm in which Mira has left every kind of trace that a user can leave.
 pub(super) fn setup() -> TestRealm {
+    setup_at_level(ClusterLevel::RELEASE_0_4)
+}
+
+pub(super) fn setup_at_level(level: ClusterLevel) -> TestRealm {
     let fixture = TestRealm::new();
+    fixture.store.set_level(level);
     create_user(&fixture, MIRA, "mvogt", Some(&correct_password_hash()));
     create_user(&fixture, BERT, "bert", Some(&correct_password_hash()));
-    fixture.commit(|tx| put_all_user_records(tx, MIRA, BERT));
+    if level >= ClusterLevel::RELEASE_0_4 {
+        fixture.commit(|tx| put_all_user_records(tx, MIRA, BERT));
+    }
     let provenance = Provenance::Administrator;
     fixture.transact(|tx| user::add_certificate(tx, &vo(), MIRA, &certificate(), provenance, &root())).unwrap();
     let attempt = begin_attempt(&fixture, "mvogt", HOME_IP, None).unwrap();

@@ -42,6 +42,24 @@ pub fn list_pending(view: &View<'_>, realm: &RealmId) -> Result<Vec<StoredRecord
     if is_available(view) { view.scan_index::<PendingByAge>(realm) } else { Ok(Vec::new()) }
 }
 
+/// Lists at most `limit` pending requests of a realm that follow `after`, oldest first. Unguarded, so only for
+/// listings.
+///
+/// # Errors
+/// When storage fails.
+pub fn list_pending_page(
+    view: &View<'_>,
+    realm: &RealmId,
+    after: Option<&StoredRecord<GroupRequests>>,
+    limit: usize,
+) -> Result<Vec<StoredRecord<GroupRequests>>, AbortError> {
+    if !is_available(view) {
+        return Ok(Vec::new());
+    }
+    let index_key = after.map(|last| (realm.clone(), last.row.created_ms));
+    view.page_index::<PendingByAge>(realm, index_key.as_ref().zip(after.map(|last| &last.key)), limit)
+}
+
 /// Lists at most `limit` requests of a realm in any state, after `after`, ordered by ID. Unguarded, so only for
 /// listings.
 ///

@@ -6,7 +6,7 @@ mod lookup;
 mod record;
 
 pub(crate) use lookup::purge;
-pub use lookup::{get, list_for_user, list_page, list_pending};
+pub use lookup::{get, list_for_user, list_page, list_pending, list_pending_page};
 pub use record::{
     GroupRequest, GroupRequestState, GroupRequests, GroupRequestsByUser, GroupRequestsOfUser, PendingByAge,
 };

@@ -1,8 +1,8 @@
 //! Lookups of invitations. They find nothing until the cluster reaches the level that introduced invitations.
 
-use raft_store_core::{AbortError, Read, Revision, StoredRecord, Table as _, View};
+use raft_store_core::{AbortError, Read, Revision, StoredRecord, Table as _, View, backfill};
 
-use super::record::{InvitationByToken, Invitations};
+use super::record::{ClaimedInvitations, InvitationByToken, Invitations};
 use crate::ids::{InvitationId, RealmId};
 use crate::opaque_token::TokenHash;
 use crate::restore;
@@ -43,4 +43,15 @@ pub fn get(
 /// When storage fails.
 pub fn list(view: &View<'_>, realm: &RealmId) -> Result<Vec<StoredRecord<Invitations>>, AbortError> {
     if view.level() < Invitations::SINCE { Ok(Vec::new()) } else { view.scan::<Invitations>(realm, None, usize::MAX) }
+}
+
+/// Lists the invitations of a realm that have a claimant. Unguarded, so only for listings.
+///
+/// # Errors
+/// When storage fails.
+pub fn list_claimed(view: &View<'_>, realm: &RealmId) -> Result<Vec<StoredRecord<Invitations>>, AbortError> {
+    if backfill::is_readable::<ClaimedInvitations>(view)? {
+        return view.scan_index::<ClaimedInvitations>(realm);
+    }
+    Ok(list(view, realm)?.into_iter().filter(|stored| !stored.row.claimant.is_empty()).collect())
 }

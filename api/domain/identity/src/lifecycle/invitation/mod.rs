@@ -5,5 +5,5 @@ pub mod link;
 mod lookup;
 mod record;
 
-pub use lookup::{find_by_token, get, list};
-pub use record::{Invitation, InvitationByToken, Invitations};
+pub use lookup::{find_by_token, get, list, list_claimed};
+pub use record::{ClaimedInvitations, Invitation, InvitationByToken, Invitations};

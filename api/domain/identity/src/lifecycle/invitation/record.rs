@@ -115,7 +115,7 @@ pub struct Invitations;
 impl Table for Invitations {
     type Key = (RealmId, InvitationId);
     type Row = Invitation;
-    type Indexes = (InvitationByToken,);
+    type Indexes = (InvitationByToken, ClaimedInvitations);
     type Sets = ();
     const ID: TableId = tables::INVITATIONS;
     const NAME: &'static str = "invitations";
@@ -141,3 +141,19 @@ impl Index for InvitationByToken {
 }
 
 impl UniqueIndex for InvitationByToken {}
+
+/// Index of the invitations for which a member awaits approval.
+#[derive(Clone, Copy, Debug)]
+pub struct ClaimedInvitations;
+
+impl Index for ClaimedInvitations {
+    type Table = Invitations;
+    type Key = RealmId;
+    const ID: IndexId = tables::CLAIMED_INVITATIONS;
+    const NAME: &'static str = "claimed invitations";
+    const UNIQUE: bool = false;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
+    fn keys((realm, _): &(RealmId, InvitationId), row: &Invitation) -> Vec<RealmId> {
+        if row.claimant.is_empty() { Vec::new() } else { vec![realm.clone()] }
+    }
+}

@@ -90,6 +90,25 @@ pub fn list(
     view.scan_index::<RequestsByStatus>(&(realm.clone(), status.stored()))
 }
 
+/// Like [`list`], but returns at most `limit` requests that follow `after`.
+///
+/// # Errors
+/// When storage fails.
+pub fn list_page(
+    view: &View<'_>,
+    realm: &RealmId,
+    status: RequestStatus,
+    after: Option<&StoredRecord<RegistrationRequests>>,
+    limit: usize,
+) -> Result<Vec<StoredRecord<RegistrationRequests>>, AbortError> {
+    if !is_available(view) {
+        return Ok(Vec::new());
+    }
+    let index_key = after.map(|last| (realm.clone(), status.stored(), last.row.created_ms));
+    let cursor = index_key.as_ref().zip(after.map(|last| &last.key));
+    view.page_index::<RequestsByStatus>(&(realm.clone(), status.stored()), cursor, limit)
+}
+
 /// Removes at most `limit` requests of a user who is being deleted, and returns their number.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, AbortError> {
     let requests = list_by_account(tx, realm, user)?;

@@ -7,7 +7,7 @@ mod lookup;
 mod record;
 
 pub(crate) use lookup::purge;
-pub use lookup::{find_by_link, get, list, list_by_account, list_by_email};
+pub use lookup::{find_by_link, get, list, list_by_account, list_by_email, list_page};
 pub use record::{
     ProfileFieldValue, RegistrationRequest, RegistrationRequests, RequestByLink, RequestStatus, RequestsByAccount,
     RequestsByEmail, RequestsByStatus, RequestsOfAccount, RequestsWithEmail,

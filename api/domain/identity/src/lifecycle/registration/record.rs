@@ -5,6 +5,7 @@ use raft_store_core::{
 };
 
 use crate::ids::{GroupId, InvitationId, MessageId, RealmId, RequestId, UserId};
+use crate::mentions::MentionIndex;
 use crate::tables;
 use crate::users::user::{Certificate, Label, LinkedIdentity, email_key};
 
@@ -226,7 +227,7 @@ pub struct RegistrationRequests;
 impl Table for RegistrationRequests {
     type Key = (RealmId, RequestId);
     type Row = RegistrationRequest;
-    type Indexes = (RequestByLink, RequestsByStatus, RequestsByEmail, RequestsByAccount);
+    type Indexes = (RequestByLink, RequestsByStatus, RequestsByEmail, RequestsByAccount, MentionIndex<Self>);
     type Sets = (RequestsWithEmail, RequestsOfAccount);
     const ID: TableId = tables::REGISTRATION_REQUESTS;
     const NAME: &'static str = "registration requests";

@@ -3,9 +3,11 @@
 use raft_store_core::{Read as _, Tx, TxDecision};
 use serde_json::json;
 
+use super::deletion::{find_deleted_by_host, is_deleted};
 use super::host::HostName;
 use super::issuer::Issuer;
-use super::record::{Realm, RealmByHost, RealmByIssuer, Realms};
+use super::purge::AnyRealmPurged;
+use super::record::{Realm, RealmByHost, RealmByIssuer, RealmNotBefore, Realms};
 use super::secrets::{self, CLIENT_SECRET_KEY_LEN};
 use super::settings::{SettingError, Settings};
 use crate::access::{self, Caller, Permission};
@@ -49,6 +51,12 @@ pub enum CreateRealmError {
     /// Another realm serves one of these host names.
     #[error("another realm already uses one of these host names")]
     HostTaken,
+    /// A deleted realm has this ID or one of these host names.
+    #[error(
+        "the deleted realm {0} holds this ID or host name until it is purged: see `woadctl realm recover` and \
+         `woadctl realm purge`"
+    )]
+    HeldByDeletedRealm(RealmId),
     /// An application behind forward authentication runs on one of the hosts.
     #[error(transparent)]
     HostUsedByClient(OriginConflictError),
@@ -76,6 +84,7 @@ impl ClassifiedError for CreateRealmError {
     fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
             Self::AlreadyExists => (ErrorClass::AlreadyExists, "exists"),
+            Self::HeldByDeletedRealm(_) => (ErrorClass::AlreadyExists, "realm-deleted"),
             Self::IssuerTaken => (ErrorClass::AlreadyExists, "issuer-taken"),
             Self::HostTaken | Self::HostUsedByClient(_) => (ErrorClass::AlreadyExists, "host-taken"),
             Self::IssuerHostMissing | Self::InvalidHosts | Self::InvalidDisplayName(_) | Self::InvalidSetting(_) => {
@@ -121,11 +130,20 @@ pub fn create(
         return fail(CreateRealmError::HostUsedByClient(conflict));
     }
     if let Err(duplicate_error) = tx.insert::<Realms>(new.id.clone(), row.clone())? {
+        let holder =
+            if is_deleted(tx, &new.id)? { Some(new.id.clone()) } else { find_deleted_by_host(tx, &row.hosts)? };
+        if let Some(holder) = holder {
+            return fail(CreateRealmError::HeldByDeletedRealm(holder));
+        }
         return fail(match duplicate_error.index {
             index if index == <RealmByHost as raft_store_core::Index>::NAME => CreateRealmError::HostTaken,
             index if index == <RealmByIssuer as raft_store_core::Index>::NAME => CreateRealmError::IssuerTaken,
             _ => CreateRealmError::AlreadyExists,
         });
+    }
+    // A purged realm's tokens must not become valid in a realm with the same issuer and imported keys.
+    if tx.marker::<AnyRealmPurged>(&())?.is_some() {
+        tx.touch::<RealmNotBefore>(&new.id);
     }
     secrets::store(tx, &new.id, client_secret_key)?;
     scope_policy::seed(tx, &new.id)?;

@@ -3,23 +3,34 @@
 mod client_registration_policy;
 mod colour;
 mod create;
+mod deletion;
 mod denormalised;
 mod editable_fields;
 mod extension_use;
 mod host;
 mod issuer;
+mod issuer_impact;
 mod logo;
 mod mfa_requirement;
+mod previous_issuers;
 mod profile_fields;
+mod purge;
 mod record;
 mod registration_mode;
 mod scim_include;
 pub mod secrets;
+mod set_issuer;
 mod setting_type;
 pub(crate) mod setting_validators;
 mod settings;
 mod update;
 
+#[cfg(test)]
+mod deletion_test;
+#[cfg(test)]
+mod set_issuer_test;
+#[cfg(test)]
+pub(crate) mod testing;
 #[cfg(test)]
 mod tests;
 #[cfg(test)]
@@ -30,17 +41,29 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 pub use client_registration_policy::ClientRegistrationPolicy;
 pub use colour::Colour;
 pub use create::{CreateRealmError, MAX_HOSTS, NewRealm, create};
+pub(crate) use deletion::is_deleted;
+pub use deletion::{
+    DEFAULT_KEEP_SECONDS, MAX_KEEP_SECONDS, RealmDeletionError, delete, delete_with_fresh_period, find_deletion_error,
+    recover,
+};
 pub use editable_fields::{EditableField, EditableFields, InvalidEditableFieldError};
 pub use extension_use::ExtensionUse;
 pub(crate) use extension_use::update_extension_use;
 pub use host::{HostName, InvalidHostError};
 pub use issuer::{InvalidIssuerError, Issuer};
+pub use issuer_impact::{IssuerImpact, IssuerPreview, preview_issuer};
 pub use logo::{Logo, LogoError, Logos, MAX_LOGO_BYTES, MAX_LOGO_SIDE, get_logo, validate as validate_logo};
 pub use mfa_requirement::MfaRequirement;
 pub use profile_fields::{FieldRequirement, InvalidProfileFieldError, ProfileField, ProfileFields};
-pub use record::{AllRealms, Realm, RealmByHost, RealmByIssuer, RealmNotBefore, RealmSettings, Realms};
+pub use purge::{RealmPurgeProgress, SETTLE_MS, begin_purge, purge_step};
+pub use record::{
+    AllRealms, PreviousIssuer, Realm, RealmByHost, RealmByIssuer, RealmDeletion, RealmNotBefore, RealmSettings, Realms,
+};
 pub use registration_mode::RegistrationMode;
 pub use scim_include::{InvalidScimIncludeError, ScimInclude};
+pub use set_issuer::{
+    IssuerChange, MAX_ACCEPT_SECONDS, MAX_PREVIOUS_ISSUERS, SetIssuerError, retire_issuer, set_issuer,
+};
 pub use setting_type::SettingType;
 pub use settings::{SettingError, Settings, SettingsPatch};
 pub use update::{RealmPatch, UpdateRealmError, update};
@@ -51,26 +74,51 @@ pub(crate) use denormalised::{
 
 use crate::ids::RealmId;
 
-/// Returns the realm with this ID.
+/// Returns the realm with this ID, unless it is deleted.
 ///
 /// # Errors
 /// When storage fails.
 pub fn get(read: &impl Read, id: &RealmId) -> Result<Option<StoredRecord<Realms>>, AbortError> {
-    read.get::<Realms>(id)
+    Ok(read.get::<Realms>(id)?.filter(is_in_service))
 }
 
-/// Finds the realm that serves this host name.
+/// Like [`get`], but also returns a deleted realm that can still be recovered.
+pub(crate) fn get_recoverable(read: &impl Read, id: &RealmId) -> Result<Option<StoredRecord<Realms>>, AbortError> {
+    Ok(read.get::<Realms>(id)?.filter(|realm| !realm.row.is_purging()))
+}
+
+/// Finds the realm that serves this host name. A deleted realm serves none.
 ///
 /// # Errors
 /// When storage fails.
 pub fn find_by_host(read: &impl Read, host: &HostName) -> Result<Option<StoredRecord<Realms>>, AbortError> {
-    read.find::<RealmByHost>(&host.as_str().to_owned())
+    Ok(read.find::<RealmByHost>(&host.as_str().to_owned())?.filter(is_in_service))
 }
 
-/// Lists all realms in order of ID.
+/// Lists the realms that are not deleted, in order of ID.
 ///
 /// # Errors
 /// When storage fails.
 pub fn list(read: &impl Read) -> Result<Vec<StoredRecord<Realms>>, AbortError> {
-    read.all::<AllRealms>(&())
+    Ok(read.all::<AllRealms>(&())?.into_iter().filter(is_in_service).collect())
+}
+
+/// Like [`list`], but includes the deleted realms that can still be recovered.
+///
+/// # Errors
+/// When storage fails.
+pub fn list_recoverable(read: &impl Read) -> Result<Vec<StoredRecord<Realms>>, AbortError> {
+    Ok(read.all::<AllRealms>(&())?.into_iter().filter(|realm| !realm.row.is_purging()).collect())
+}
+
+/// Lists the deleted realms in order of ID, including those that are being purged.
+///
+/// # Errors
+/// When storage fails.
+pub fn list_deleted(read: &impl Read) -> Result<Vec<StoredRecord<Realms>>, AbortError> {
+    Ok(read.all::<AllRealms>(&())?.into_iter().filter(|realm| !is_in_service(realm)).collect())
+}
+
+const fn is_in_service(realm: &StoredRecord<Realms>) -> bool {
+    realm.row.deletion.is_none()
 }

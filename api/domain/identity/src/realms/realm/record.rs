@@ -57,6 +57,20 @@ macro_rules! declare {
             /// [`crate::lifecycle::aup`].
             #[prost(message, optional, tag = "53")]
             pub rules: Option<AupTerms>,
+            /// The state of the realm's deletion; `None` while the realm is in service.
+            #[prost(message, optional, tag = "120")]
+            pub deletion: Option<RealmDeletion>,
+            /// The issuers that the realm had before, newest first.
+            #[prost(message, repeated, tag = "121")]
+            pub previous_issuers: Vec<PreviousIssuer>,
+            /// The host name of the realm's first issuer; empty until the issuer is changed. It remains the default
+            /// affiliation scope, which is part of users' identifiers.
+            #[prost(string, tag = "123")]
+            pub first_issuer_host: String,
+            /// The time by which the tokens from before the last reduction of the token lifetimes have expired, as
+            /// cluster time in ms.
+            #[prost(uint64, tag = "122")]
+            pub earlier_tokens_expire_ms: u64,
             $(
                 $(#[doc = $help])+
                 #[prost($kind, tag = $tag)]
@@ -66,6 +80,32 @@ macro_rules! declare {
     };
 }
 woad_settings::realm_settings!(declare);
+
+/// The state of a deleted realm. All times are cluster time in ms.
+#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+pub struct RealmDeletion {
+    /// When the realm was deleted.
+    #[prost(uint64, tag = "1")]
+    pub deleted_ms: u64,
+    /// When the purge begins, or began.
+    #[prost(uint64, tag = "2")]
+    pub purge_ms: u64,
+    /// Whether the purge has begun. From then on the realm cannot be recovered.
+    #[prost(bool, tag = "3")]
+    pub is_purging: bool,
+}
+
+/// An earlier issuer of a realm. It stays in the record after its time has passed, until the issuer or the host names
+/// are next changed.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct PreviousIssuer {
+    /// The issuer, as it was published.
+    #[prost(string, tag = "1")]
+    pub issuer: String,
+    /// The time from which it is no longer accepted, as cluster time in ms.
+    #[prost(uint64, tag = "2")]
+    pub accepted_until_ms: u64,
+}
 
 impl Realm {
     /// Returns the algorithm that signs access tokens.
@@ -119,9 +159,12 @@ impl Realm {
     /// Returns the part after the `@` in token claims that state a user's affiliation.
     #[must_use]
     pub fn affiliation_scope(&self) -> &str {
-        if !self.affiliation_scope.is_empty() {
-            return &self.affiliation_scope;
-        }
+        let scopes = [&self.affiliation_scope, &self.first_issuer_host];
+        scopes.into_iter().find(|scope| !scope.is_empty()).map_or_else(|| self.issuer_host(), String::as_str)
+    }
+
+    /// Returns the issuer's host name, without a port.
+    pub(super) fn issuer_host(&self) -> &str {
         let host = self.issuer.split_once("://").map_or(self.issuer.as_str(), |(_, rest)| rest);
         host.split([':', '/']).next().unwrap_or_default()
     }
@@ -169,7 +212,7 @@ impl Index for RealmByHost {
 
 impl UniqueIndex for RealmByHost {}
 
-/// The index of realms by issuer.
+/// The index of realms by their current and previous issuers.
 #[derive(Clone, Copy, Debug)]
 pub struct RealmByIssuer;
 
@@ -180,13 +223,13 @@ impl Index for RealmByIssuer {
     const NAME: &'static str = "realm issuer";
     const UNIQUE: bool = true;
     fn keys(_: &RealmId, row: &Realm) -> Vec<String> {
-        vec![row.issuer.clone()]
+        row.reserved_issuers().map(str::to_owned).collect()
     }
 }
 
 impl UniqueIndex for RealmByIssuer {}
 
-/// Every realm.
+/// Every realm, including the deleted ones.
 #[derive(Clone, Copy, Debug)]
 pub struct AllRealms;
 

@@ -1,6 +1,6 @@
 //! Updates realms.
 
-use raft_store_core::{AbortError, Read as _, Revision, StoredRecord, Tx, TxDecision};
+use raft_store_core::{AbortError, ClusterLevel, Read as _, Revision, StoredRecord, Tx, TxDecision};
 
 use super::create::{MAX_HOSTS, is_valid_host_list};
 use super::host::HostName;
@@ -63,12 +63,18 @@ pub enum UpdateRealmError {
     /// Another realm serves one of these host names.
     #[error("another realm already uses one of these host names")]
     HostTaken,
+    /// A deleted realm has one of these host names.
+    #[error("the deleted realm {0} holds one of these host names until it is purged")]
+    HostHeldByDeletedRealm(RealmId),
     /// An application behind forward authentication runs on one of the new hosts.
     #[error(transparent)]
     HostUsedByClient(OriginConflictError),
     /// The issuer's host is not among the host names, so the issuer's endpoints could not be reached.
     #[error("the issuer's host is not among the host names")]
     IssuerHostMissing,
+    /// The host of a previous issuer that is still accepted is not among the host names.
+    #[error("the host of the previous issuer {0} must stay while it is accepted: see `woadctl realm retire-issuer`")]
+    PreviousIssuerHostMissing(String),
     /// A setting is outside its limits.
     #[error(transparent)]
     InvalidSetting(SettingError),
@@ -82,12 +88,15 @@ impl ClassifiedError for UpdateRealmError {
         match self {
             Self::NotFound => (ErrorClass::NotFound, "no-such-realm"),
             Self::RevisionMismatch => (ErrorClass::Stale, "changed"),
-            Self::HostTaken | Self::HostUsedByClient(_) => (ErrorClass::AlreadyExists, "host-taken"),
+            Self::HostTaken | Self::HostHeldByDeletedRealm(_) | Self::HostUsedByClient(_) => {
+                (ErrorClass::AlreadyExists, "host-taken")
+            }
             Self::LocksOutAdministrators => (ErrorClass::Conflict, "last-administrator"),
             Self::InvalidDisplayName(_)
             | Self::InvalidLogo(_)
             | Self::InvalidSetting(_)
             | Self::InvalidHosts
+            | Self::PreviousIssuerHostMissing(_)
             | Self::IssuerHostMissing => (ErrorClass::Invalid, "invalid-realm"),
         }
     }
@@ -122,20 +131,11 @@ pub fn update(
         }
     }
     if let Some(hosts) = &patch.hosts {
-        if !is_valid_host_list(hosts) {
-            return fail(UpdateRealmError::InvalidHosts);
+        if let Err(error) = set_hosts(tx, &mut row, hosts)? {
+            return fail(error);
         }
-        if !Issuer::parse(&row.issuer).is_ok_and(|issuer| hosts.contains(issuer.host())) {
-            return fail(UpdateRealmError::IssuerHostMissing);
-        }
-        let hosts: Vec<String> = hosts.iter().map(|host| host.as_str().to_owned()).collect();
-        let added: Vec<String> = hosts.iter().filter(|host| !row.hosts.contains(host)).cloned().collect();
-        if let Some(conflict) = find_origin_conflict(tx, &added)? {
-            return fail(UpdateRealmError::HostUsedByClient(conflict));
-        }
-        if row.hosts != hosts {
+        if row.hosts != stored.row.hosts {
             changed.push("hosts");
-            row.hosts = hosts;
         }
     }
     let old = stored.row.settings()?;
@@ -161,6 +161,10 @@ pub fn update(
         if row.trusted_device_days < stored.row.trusted_device_days {
             tx.touch::<TrustNotBefore>(realm);
         }
+        if row.max_token_seconds() < stored.row.max_token_seconds() && tx.level() >= ClusterLevel::RELEASE_0_4 {
+            let last_expiry = tx.now().plus_ms(u64::from(stored.row.max_token_seconds()) * 1000);
+            row.earlier_tokens_expire_ms = row.earlier_tokens_expire_ms.max(last_expiry.0);
+        }
         last_use::record_enabled_settings(tx, realm, &old, &settings)?;
     }
     let logo = match &patch.logo {
@@ -178,7 +182,8 @@ pub fn update(
     } else {
         // The issuer is unchanged, so only a host name can conflict.
         if tx.put::<Realms>(realm.clone(), row.clone())?.is_err() {
-            return fail(UpdateRealmError::HostTaken);
+            let holder = super::deletion::find_deleted_by_host(tx, &row.hosts)?;
+            return fail(holder.map_or(UpdateRealmError::HostTaken, UpdateRealmError::HostHeldByDeletedRealm));
         }
         StoredRecord::uncommitted(realm.clone(), row)
     };
@@ -187,6 +192,31 @@ pub fn update(
     }
     write_access.record_event(tx, "realm.update", realm.as_str(), serde_json::json!({ "fields": changed }))?;
     Ok(TxDecision::Commit(Ok(updated)))
+}
+
+/// Validates new host names and writes them into the record. Previous issuers that are no longer accepted are dropped
+/// with a change, so that another realm can have them.
+fn set_hosts(tx: &Tx<'_>, row: &mut Realm, hosts: &[HostName]) -> Result<Result<(), UpdateRealmError>, AbortError> {
+    if !is_valid_host_list(hosts) {
+        return Ok(Err(UpdateRealmError::InvalidHosts));
+    }
+    let is_served = |issuer: &str| Issuer::parse(issuer).is_ok_and(|issuer| hosts.contains(issuer.host()));
+    if !is_served(&row.issuer) {
+        return Ok(Err(UpdateRealmError::IssuerHostMissing));
+    }
+    if let Some(previous) = row.accepted_issuers(tx.now()).find(|issuer| !is_served(issuer)) {
+        return Ok(Err(UpdateRealmError::PreviousIssuerHostMissing(previous.to_owned())));
+    }
+    let hosts: Vec<String> = hosts.iter().map(|host| host.as_str().to_owned()).collect();
+    let added: Vec<String> = hosts.iter().filter(|host| !row.hosts.contains(host)).cloned().collect();
+    if let Some(conflict) = find_origin_conflict(tx, &added)? {
+        return Ok(Err(UpdateRealmError::HostUsedByClient(conflict)));
+    }
+    if row.hosts != hosts {
+        row.hosts = hosts;
+        row.previous_issuers.retain(|previous| previous.is_accepted(tx.now()));
+    }
+    Ok(Ok(()))
 }
 
 /// Validates changed MFA rules.

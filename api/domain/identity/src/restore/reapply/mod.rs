@@ -65,7 +65,7 @@ pub(super) fn reapply_revocation_with(
         true
     } else {
         match RealmId::parse(&revocation.realm) {
-            Ok(realm) if realm::get(tx, &realm)?.is_some() => {
+            Ok(realm) if realm::get_recoverable(tx, &realm)?.is_some() => {
                 reapply_in_realm(tx, last, &realm, revocation, copies_credentials)?
             }
             _ => false,

@@ -9,7 +9,7 @@ use super::{AccessReduction, Restriction};
 use crate::clients::client;
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
 use crate::lifecycle::erasure;
-use crate::realms::realm;
+use crate::restore::deleted_realms::list_intact;
 use crate::restore::revocation::{RevocationTarget, Revocations};
 use crate::restore::revocation_kind::RevocationKind;
 use crate::text;
@@ -28,7 +28,7 @@ pub(crate) struct StateComparison<'a> {
     revoked: BTreeSet<(RevocationKind, &'a str, &'a RevocationTarget)>,
     /// The removed memberships among those revocations.
     removed_memberships: BTreeSet<(&'a str, UserId, GroupId)>,
-    /// The denials of each realm that exists at the restore point.
+    /// The denials of each realm whose data is complete in both states.
     denials: BTreeMap<RealmId, Denials>,
 }
 
@@ -46,7 +46,7 @@ impl<'a> StateComparison<'a> {
                 removed_memberships.extend(removal.1.iter().map(|group| (&*revocation.realm, removal.0, *group)));
             }
         }
-        let denials = realm::list(restore_point_view)?.into_iter().map(|realm| {
+        let denials = list_intact(restore_point_view, last)?.into_iter().map(|realm| {
             Ok((realm.key.clone(), Denials::load(restore_point_view, &realm)?.with_later_policies(last, &realm)?))
         });
         let has_excluded_author = !revocations.excluded_authors.is_empty();
@@ -58,6 +58,11 @@ impl<'a> StateComparison<'a> {
             removed_memberships,
             denials: denials.collect::<Result<_, AbortError>>()?,
         })
+    }
+
+    /// Returns whether a realm exists at the restore point, and no purge has reached it in either state.
+    pub(in crate::restore) fn is_intact(&self, realm: &RealmId) -> bool {
+        self.denials.contains_key(realm)
     }
 
     /// Returns whether this revocation is reapplied, or listed as excluded.
@@ -101,7 +106,7 @@ impl<'a> StateComparison<'a> {
         AccessReduction { user, extract_scope, change }: AccessReduction,
     ) -> Result<Option<Restriction>, AbortError> {
         let user = match (realm, user) {
-            (Some(realm), _) if !self.denials.contains_key(realm) => return Ok(None),
+            (Some(realm), _) if !self.is_intact(realm) => return Ok(None),
             (Some(realm), Some(id)) => match user::get(self.restore_point, realm, id)? {
                 Some(user) if !erasure::is_erased(self.last_state, realm, id)? => Some((id, user.row.user_name)),
                 _ => return Ok(None),

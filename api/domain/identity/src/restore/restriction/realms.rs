@@ -1,6 +1,8 @@
 //! Changes of settings, identity sources, VOs and event subscriptions that may restrict access.
 #![expect(clippy::unnecessary_wraps, reason = "every comparator has the same signature")]
 
+use raft_store_core::Read as _;
+
 use super::{AccessReduction, ComparisonResult, StateComparison, change_verb, join_applicable};
 use crate::cluster_settings::{LatestSettings, SettingsVersion};
 use crate::events::subscription::Subscriptions;
@@ -37,16 +39,25 @@ macro_rules! declare {
 }
 woad_settings::realm_settings!(declare);
 
-pub(crate) fn compare_realm(_: &StateComparison<'_>, change: &RowChange<Realms>) -> ComparisonResult {
+pub(crate) fn compare_realm(states: &StateComparison<'_>, change: &RowChange<Realms>) -> ComparisonResult {
     let (Some(before), Some(after)) = (&change.before, &change.after) else { return Ok(None) };
     let mut settings = changed_settings(before, after);
+    let now = states.last_state.now();
+    let has_retired_issuer =
+        before.accepted_issuers(now).skip(1).any(|old| after.accepted_issuers(now).all(|issuer| issuer != old));
     settings.extend([
+        (has_retired_issuer, "previous issuers"),
         (before.issuer != after.issuer, "issuer"),
         (before.hosts.iter().any(|host| !after.hosts.contains(host)), "hosts"),
         (after.rules.is_some() && before.rules != after.rules, "terms of the acceptable use policy"),
     ]);
     settings.retain(|(_, name)| !NOT_COMPARED.contains(name));
-    Ok(join_applicable(settings).map(|names| AccessReduction::new(format!("settings changed: {names}"))))
+    let mut issuer_note = String::new();
+    if before.issuer != after.issuer {
+        let (id, old, new) = (&change.key, &before.issuer, &after.issuer);
+        issuer_note = format!(". The issuer is {old} again; to change it, run `woadctl realm set-issuer {id} {new}`");
+    }
+    Ok(join_applicable(settings).map(|names| AccessReduction::new(format!("settings changed: {names}{issuer_note}"))))
 }
 
 /// Compares the backup schedule, which determines where copies of all data are sent and who can decrypt them.

@@ -5,6 +5,7 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use super::create::validate;
 use super::evaluate::{UserFacts, find_level};
 use super::fields::PolicyFields;
+use super::kinds::UserSelector;
 use super::matcher::ScopeMatcher;
 use super::record::{PolicyId, ScopePolicies, ScopePolicy};
 use super::update::UpdatePolicyError;
@@ -59,6 +60,14 @@ impl ScopePolicyDraft {
             after.push(StoredRecord::uncommitted((realm.clone(), old.unwrap_or(PolicyId(u64::MAX))), row));
         }
         Ok(Ok(Self { before, after, changed_policies }))
+    }
+
+    /// Returns the selectors of the changed policy, before and after the change. No other user is affected.
+    ///
+    /// # Errors
+    /// When a stored policy has an invalid selector.
+    pub fn selectors(&self) -> Result<Vec<UserSelector>, AbortError> {
+        self.changed_policies.iter().map(ScopePolicy::selector).collect()
     }
 
     /// Returns the scopes that the changed policy names, and those of `others` that it matches.

@@ -152,6 +152,7 @@ fn is_expected_url(htu: &str, realm: &Realm, path: &str) -> bool {
     };
     let mut hosts = realm.hosts.iter().chain([&realm.certificate_host]);
     let url_path = url.path();
-    (url_path == path || crate::tokens::endpoints::resolve_issuer_relative(&realm.issuer, url_path) == Some(path))
-        && (has_origin(&realm.issuer) || hosts.any(|host| has_origin(&format!("https://{host}"))))
+    let is_below = |issuer: &str| crate::tokens::endpoints::resolve_issuer_relative(issuer, url_path) == Some(path);
+    (url_path == path || realm.reserved_issuers().any(is_below))
+        && (realm.reserved_issuers().any(has_origin) || hosts.any(|host| has_origin(&format!("https://{host}"))))
 }

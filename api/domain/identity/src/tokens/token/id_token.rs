@@ -203,7 +203,7 @@ pub fn verify_id_token(
     keys: &KeyCache,
     token: &str,
 ) -> Result<Result<IdTokenClaims, TokenVerificationError>, AbortError> {
-    let issuer = &realm.row.issuer;
+    let issuer = realm.row.expected_issuer(token, read.now());
     let (kid, verified) = match parse_kid(token, MAX_ID_TOKEN_BYTES) {
         Ok(kid) => match keys.id_token_verifier(read, &realm.key, &kid)? {
             Ok(verifier) => (Some(kid.to_string()), verifier.verify::<HintPayload>(token, issuer)),

@@ -3,7 +3,7 @@
 //!
 //! An entry is a digest of its target, with a revision. A token that it applies to is revoked if the revision in its
 //! `jti` is lower. The list is built from the records that [`active`](super::active) reads, so nothing extra is written
-//! for it.
+//! for it. Each replica finds the recent ones through its [index by revision](raft_store_core::recent_writes).
 
 use std::collections::BTreeMap;
 
@@ -12,6 +12,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use raft_store_core::{
     AbortError, ClusterLevel, Key, Marker, Read, Revision, StoredRecord, Table, TableId, Timestamp, Tx, View,
+    WrittenPage, WrittenSince,
 };
 use serde_json::json;
 
@@ -104,25 +105,25 @@ impl PageBuilder<'_> {
         pairwise::to_subject(self.view, self.realm, self.sector, user)
     }
 
-    /// Accounts for scanned records and, if they filled the page, remembers where the scan continues.
-    fn advance(&mut self, count: usize, last: Option<&impl Key>) {
-        self.remaining -= count;
-        self.after = last.filter(|_| self.remaining == 0).map(Key::to_bytes);
+    fn query(&self) -> WrittenSince<'_, RealmId> {
+        WrittenSince { prefix: self.realm, since: self.since, after: self.after.as_deref(), limit: self.remaining }
+    }
+
+    /// Accounts for the examined keys and, if they filled the page, remembers where the scan continues.
+    fn advance<I>(&mut self, page: WrittenPage<I>) -> Vec<I> {
+        self.remaining -= page.examined;
+        self.after = page.next;
+        page.items
     }
 
     fn scan_records<T: Table>(&mut self) -> Result<Vec<StoredRecord<T>>, AbortError> {
-        let after = self.after.as_deref().map(T::Key::from_bytes).transpose()?;
-        let mut records = self.view.scan::<T>(self.realm, after.as_ref(), self.remaining)?;
-        self.advance(records.len(), records.last().map(|last| &last.key));
-        records.retain(|record| record.revision > self.since);
-        Ok(records)
+        let page = self.view.records_written_since::<T>(&self.query())?;
+        Ok(self.advance(page))
     }
 
     fn scan_markers<M: Marker>(&mut self) -> Result<Vec<(M::Key, Revision)>, AbortError> {
-        let mut markers = self.view.list_markers_after::<M>(self.realm, self.after.as_deref(), self.remaining)?;
-        self.advance(markers.len(), markers.last().map(|(key, _)| key));
-        markers.retain(|(_, revision)| *revision > self.since);
-        Ok(markers)
+        let page = self.view.markers_written_since::<M>(&self.query())?;
+        Ok(self.advance(page))
     }
 
     /// Continues the scan of one kind of record. Returns `false` if there is no such kind.
@@ -247,3 +248,7 @@ fn is_valid_cursor_key(kind: u8, key: &[u8], realm: &RealmId) -> bool {
             _ => false,
         }
 }
+
+#[cfg(test)]
+#[path = "revocation_list_test.rs"]
+mod tests;

@@ -8,30 +8,45 @@ use super::scope_evaluation::{ScopeGrantReason, ScopeVerdict, evaluate_for_user,
 use super::user_claims::TokenUser;
 use crate::RecordKey as _;
 use crate::clients::client;
+use crate::ids::RealmId;
+use crate::listing::RealmLists;
 use crate::realms::realm::Realms;
 use crate::tokens::realm_scope;
 use crate::tokens::scope::{Scope, ScopeList};
 use crate::tokens::scope_policy::{self, ApplicablePolicies, ScopePolicies, ScopePolicyDecision, ScopePolicyDraft};
 use crate::users::user::Users;
 
-/// Lists the scopes that a realm knows, that its clients hold, and that its policies name.
+/// Lists the scopes that a realm knows, that its clients hold, and that its policies name. Without `lists`, every
+/// client is read.
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_scopes_in_use(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<Scope>, AbortError> {
+pub fn list_scopes_in_use(
+    view: &View<'_>,
+    realm: &RealmId,
+    lists: Option<&RealmLists>,
+) -> Result<Vec<Scope>, AbortError> {
     let mut scope_names: BTreeSet<String> =
-        realm_scope::list_known(view, &realm.key)?.into_iter().map(|candidate| candidate.value).collect();
-    for stored in scope_policy::list(view, &realm.key)? {
+        realm_scope::list_known(view, realm)?.into_iter().map(|candidate| candidate.value).collect();
+    for stored in scope_policy::list(view, realm)? {
         scope_names.extend(scope_policy::list_named_scopes(&stored.row)?.iter().map(ToString::to_string));
     }
+    match lists {
+        Some(lists) => scope_names.extend(lists.client_scopes().into_iter().map(str::to_owned)),
+        None => scope_names.extend(scan_client_scopes(view, realm)?),
+    }
+    Ok(scope_names.iter().filter_map(|scope| Scope::parse(scope).ok()).collect())
+}
+
+fn scan_client_scopes(view: &View<'_>, realm: &RealmId) -> Result<BTreeSet<String>, AbortError> {
+    let mut scope_names = BTreeSet::new();
     let mut after = None;
     loop {
-        let clients = client::list(view, &realm.key, after.as_ref(), client::MAX_PAGE)?;
-        let Some(last) = clients.last() else { break };
+        let clients = client::list(view, realm, after.as_ref(), client::MAX_PAGE)?;
+        let Some(last) = clients.last() else { return Ok(scope_names) };
         after = Some(last.client_id().clone());
         scope_names.extend(clients.iter().flat_map(|client| client.row.scope.split_whitespace()).map(str::to_owned));
     }
-    Ok(scope_names.iter().filter_map(|scope| Scope::parse(scope).ok()).collect())
 }
 
 /// Returns the scopes that these policies permit, each with the deciding policy.
@@ -77,8 +92,13 @@ impl ScopePolicySimulation {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn new(view: &View<'_>, realm: &StoredRecord<Realms>, draft: ScopePolicyDraft) -> Result<Self, AbortError> {
-        let scopes = draft.affected_scopes(list_scopes_in_use(view, realm)?)?;
+    pub fn new(
+        view: &View<'_>,
+        realm: &RealmId,
+        draft: ScopePolicyDraft,
+        lists: Option<&RealmLists>,
+    ) -> Result<Self, AbortError> {
+        let scopes = draft.affected_scopes(list_scopes_in_use(view, realm, lists)?)?;
         Ok(Self { draft, scopes })
     }
 

@@ -88,7 +88,7 @@ pub fn build_userinfo(
     };
     let mut out = Map::new();
     if signer.is_some() {
-        out.insert("iss".into(), realm.row.issuer.as_str().into());
+        out.insert("iss".into(), token.claims.iss.as_str().into());
         out.insert("aud".into(), active.client.client_id().as_str().into());
     }
     out.extend(build_claims(&token_user, &scopes, &token.claims));

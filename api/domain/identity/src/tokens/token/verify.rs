@@ -179,7 +179,7 @@ pub fn verify(
     let Ok(verifier) = keys.verifier(read, &realm.key, &kid)? else {
         return Ok(Err(TokenVerificationError::UnknownKey));
     };
-    let claims = match verifier.verify::<AccessClaims>(token, &realm.row.issuer) {
+    let claims = match verifier.verify::<AccessClaims>(token, realm.row.expected_issuer(token, read.now())) {
         Ok(claims) => claims,
         Err(error) => return Ok(Err(error)),
     };

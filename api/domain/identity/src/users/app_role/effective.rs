@@ -3,11 +3,12 @@
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
-use raft_store_core::{AbortError, Read, StoredRecord, Table};
+use raft_store_core::{AbortError, Read, Revision, StoredRecord, Table, backfill};
 
 use super::name::RoleName;
 use super::record::{
-    AssignmentsOfGroups, AssignmentsOfHolder, RoleAssignments, RoleCatalogue, RoleCatalogues, RoleDefinition,
+    AssignmentsByRole, AssignmentsOfGroups, AssignmentsOfHolder, RoleAssignments, RoleCatalogue, RoleCatalogues,
+    RoleDefinition,
 };
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::users::admin_role::RoleHolder;
@@ -154,6 +155,28 @@ pub fn list_assignments(
     } else {
         read.all::<AssignmentsOfHolder>(&(realm.clone(), holder))
     }
+}
+
+/// Returns the assignments of a role to groups, including those that start later and those of a deleted role with the
+/// same name. The read is guarded.
+///
+/// # Errors
+/// When storage fails.
+pub fn list_group_assignments(
+    read: &impl Read,
+    realm: &RealmId,
+    role: &RoleName,
+) -> Result<Vec<StoredRecord<RoleAssignments>>, AbortError> {
+    let prefix = AssignmentsOfGroups::prefix(realm);
+    // The epoch guards the index scan, but that scan does not show a transaction's own writes.
+    let has_own_writes = read.epoch::<AssignmentsOfGroups>(&prefix)? == Some(Revision::UNCOMMITTED);
+    if !has_own_writes && backfill::is_readable::<AssignmentsByRole>(read.unguarded())? {
+        // An entry's index key is followed by the key of its assignment.
+        return read.unguarded().scan_index::<AssignmentsByRole>(&(realm.clone(), role.clone(), prefix));
+    }
+    let mut assignments = read.all::<AssignmentsOfGroups>(&prefix)?;
+    assignments.retain(|assignment| assignment.key.2 == *role);
+    Ok(assignments)
 }
 
 /// Returns the roles assigned to these groups, including assignments that start later.

@@ -1,6 +1,8 @@
 //! The tables that hold data on a user, and how to find the user's records in each.
 
-use raft_store_core::{AbortError, Read, RecordSet, StoredRecord, TableId, View};
+use std::collections::BTreeMap;
+
+use raft_store_core::{AbortError, Read, RecordSet, StoredRecord, TableId, View, backfill};
 use serde_json::{Value, json};
 
 use super::export_json::{ToExportJson, format_timestamp, object};
@@ -11,7 +13,7 @@ use crate::authentication::session::SessionsOfUser;
 use crate::authentication::signin::{RecentSignIn, last_login, recent};
 use crate::authentication::trusted_device;
 use crate::clients::client::registration::ClientsOfOwner;
-use crate::events::outbox::{MessageState, Outbox};
+use crate::events::outbox::{EmailsByRecipient, MessageState, Outbox};
 use crate::events::schedule::ScheduledEvents;
 use crate::ids::{GroupId, RealmId};
 use crate::lifecycle::certificate_request::CertificateRequestsOfUser;
@@ -24,6 +26,7 @@ use crate::lifecycle::registration::{RequestStatus, RequestsOfAccount};
 use crate::protocols::oauth::refresh::FamiliesOfUser;
 use crate::restore::HeldDatesOfUser;
 use crate::tables;
+use crate::text::mailbox;
 use crate::tokens::consent::ConsentsOfUser;
 use crate::tokens::scope_policy::RealmPolicies;
 use crate::users::admin_role::{RoleHolder, RolesOfHolder};
@@ -221,8 +224,18 @@ fn export_messages(view: &View<'_>, user: &StoredRecord<Users>) -> Result<Value,
         }
     }
     let is_own_address = |to: &str| addresses.iter().any(|address| address.eq_ignore_ascii_case(to));
+    let candidates = if backfill::is_readable::<EmailsByRecipient>(view)? {
+        let mut by_id = BTreeMap::new();
+        for address in &addresses {
+            let emails = view.scan_index::<EmailsByRecipient>(&(user.realm_id().to_string(), mailbox::key(address)))?;
+            by_id.extend(emails.into_iter().map(|email| (email.key.1.0, email)));
+        }
+        by_id.into_values().collect()
+    } else {
+        view.scan::<Outbox>(user.realm_id(), None, usize::MAX)?
+    };
     let mut messages = Vec::new();
-    for message in view.scan::<Outbox>(user.realm_id(), None, usize::MAX)? {
+    for message in candidates {
         if is_own_address(&message.row.to) {
             messages.push(
                 KeyFields(vec![("state", json!(message.row.state().ok().map(MessageState::name)))])

@@ -54,7 +54,7 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: GroupId, caller: &Caller) ->
     let Some(stored) = get(tx, realm, id)? else { return fail(DeleteGroupError::NotFound) };
     access::require_rank(tx, realm, caller, PrivilegeHolder::Groups(&[id]))?;
     let key = (realm.clone(), id);
-    if !tx.all::<Subgroups>(&key)?.is_empty() || has_members(tx, realm, id)? {
+    if !tx.first::<Subgroups>(&key, 1)?.is_empty() || has_members(tx, realm, id)? {
         return fail(DeleteGroupError::NotEmpty);
     }
     remove(tx, &stored, caller, &write_access)
@@ -96,7 +96,7 @@ pub(super) fn remove(
 }
 
 fn has_members(tx: &Tx<'_>, realm: &RealmId, id: GroupId) -> Result<bool, AbortError> {
-    let members = tx.all::<MembersOfGroup>(&(realm.clone(), id))?;
+    let members = tx.first::<MembersOfGroup>(&(realm.clone(), id), MAX_STALE_MEMBERSHIPS + 1)?;
     if members.len() > MAX_STALE_MEMBERSHIPS {
         return Ok(true);
     }

@@ -50,13 +50,13 @@ pub fn delete_with_members(
     let Some(stored) = get(tx, realm, id)? else { return fail(DeleteGroupError::NotFound) };
     access::require_rank(tx, realm, caller, PrivilegeHolder::Groups(&[id]))?;
     let key = (realm.clone(), id);
-    if !tx.all::<Subgroups>(&key)?.is_empty() {
+    if !tx.first::<Subgroups>(&key, 1)?.is_empty() {
         return fail(DeleteGroupError::NotEmpty);
     }
     if let Err(error) = remove(tx, &stored, caller, &write_access)?.into_inner() {
         return fail(error);
     }
-    if !tx.all::<MembersOfGroup>(&key)?.is_empty() {
+    if !tx.first::<MembersOfGroup>(&key, 1)?.is_empty() {
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<DeletedGroups>(key, DeletedGroup { deleted_ms: tx.now().0 })?;
     }
@@ -73,7 +73,7 @@ pub fn purge_step(tx: &mut Tx<'_>, realm: &RealmId, id: GroupId) -> Result<TxDec
     if tx.get::<DeletedGroups>(&key)?.is_none() {
         return Ok(TxDecision::NoWrite(PurgeProgress::Done));
     }
-    let remaining = tx.all::<MembersOfGroup>(&key)?;
+    let remaining = tx.first::<MembersOfGroup>(&key, BATCH_SIZE + 1)?;
     for stored in remaining.iter().take(BATCH_SIZE) {
         tx.delete::<Memberships>(&stored.key)?;
     }
@@ -85,17 +85,12 @@ pub fn purge_step(tx: &mut Tx<'_>, realm: &RealmId, id: GroupId) -> Result<TxDec
     Ok(TxDecision::Commit(PurgeProgress::Done))
 }
 
-/// Lists at most `limit` deleted groups, across all realms, that are not yet fully purged.
+/// Lists the deleted groups of a realm that are not yet fully purged.
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_being_removed(view: &View<'_>, limit: usize) -> Result<Vec<(RealmId, GroupId)>, AbortError> {
-    let mut out = Vec::new();
-    for realm in crate::realms::realm::list(view)? {
-        let remaining = limit.saturating_sub(out.len());
-        out.extend(view.scan::<DeletedGroups>(&realm.key, None, remaining)?.into_iter().map(|stored| stored.key));
-    }
-    Ok(out)
+pub fn list_being_removed(view: &View<'_>, realm: &RealmId) -> Result<Vec<GroupId>, AbortError> {
+    Ok(view.scan::<DeletedGroups>(realm, None, usize::MAX)?.into_iter().map(|stored| stored.key.1).collect())
 }
 
 #[cfg(test)]
@@ -111,6 +106,26 @@ mod tests {
     fn create_group(fixture: &TestRealm, id: GroupId) -> Result<(), super::super::CreateGroupError> {
         let new = NewGroup { id, name: "physics".to_owned(), parent: None, ..NewGroup::default() };
         fixture.transact(|tx| create(tx, &vo(), &new, &root())).map(drop)
+    }
+
+    #[test]
+    fn deleting_a_group_and_each_purge_step_cost_the_same_for_any_number_of_members() {
+        let measure = |member_count: u128| {
+            let fixture = TestRealm::new();
+            create_group(&fixture, GROUP).unwrap();
+            for number in 0..member_count {
+                let key = (vo(), UserId(number.to_be_bytes()), GROUP);
+                let row = super::super::Membership::default();
+                let put =
+                    fixture.store.run(|tx| tx.put::<Memberships>(key.clone(), row.clone()).map(TxDecision::Commit));
+                put.unwrap().unwrap();
+            }
+            let before = fixture.store.pairs_read();
+            fixture.transact(|tx| delete_with_members(tx, &vo(), GROUP, &root())).unwrap();
+            assert_eq!(fixture.store.run(|tx| purge_step(tx, &vo(), GROUP)).unwrap(), PurgeProgress::More);
+            fixture.store.pairs_read() - before
+        };
+        assert_eq!(measure(120), measure(360));
     }
 
     #[test]
@@ -139,12 +154,12 @@ mod tests {
         assert!(create_group(&fixture, GROUP).is_err(), "the deleted group's ID cannot be reused yet");
 
         // The leader runs one step and fails. The next leader finds the rest in the replicated state and continues.
-        let pending_groups = || fixture.store.with_view(|view| list_being_removed(view, 10)).unwrap();
+        let pending_groups = || fixture.store.with_view(|view| list_being_removed(view, &vo())).unwrap();
         let run_purge_step = || fixture.store.run(|tx| purge_step(tx, &vo(), GROUP)).unwrap();
-        assert_eq!((pending_groups(), run_purge_step()), (vec![(vo(), GROUP)], PurgeProgress::More));
+        assert_eq!((pending_groups(), run_purge_step()), (vec![GROUP], PurgeProgress::More));
         assert_eq!(
             (pending_groups(), run_purge_step(), run_purge_step()),
-            (vec![(vo(), GROUP)], PurgeProgress::More, PurgeProgress::Done)
+            (vec![GROUP], PurgeProgress::More, PurgeProgress::Done)
         );
         assert_eq!(
             (pending_groups(), run_purge_step()),

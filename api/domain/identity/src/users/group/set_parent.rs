@@ -181,7 +181,8 @@ fn plan_joins(
 
 /// Returns a group's members, excluding users who are being deleted, or `None` if there are too many.
 fn load_members(tx: &Tx<'_>, realm: &RealmId, id: GroupId) -> Result<Option<Vec<(UserId, Membership)>>, AbortError> {
-    let memberships: Vec<StoredRecord<Memberships>> = tx.all::<MembersOfGroup>(&(realm.clone(), id))?;
+    let memberships: Vec<StoredRecord<Memberships>> =
+        tx.first::<MembersOfGroup>(&(realm.clone(), id), MAX_MOVED_MEMBERS + 1)?;
     if memberships.len() > MAX_MOVED_MEMBERS {
         return Ok(None);
     }
@@ -212,7 +213,7 @@ fn check_subtree_fits(
         if length > MAX_FULL_NAME {
             return Ok(Err(MoveGroupError::NameTooLong));
         }
-        for subgroup in tx.all::<Subgroups>(&(realm.clone(), id))? {
+        for subgroup in tx.first::<Subgroups>(&(realm.clone(), id), MAX_DESCENDANTS + 1)? {
             descendant_ids.insert(subgroup.id());
             if descendant_ids.len() > MAX_DESCENDANTS {
                 return Ok(Err(MoveGroupError::TooManyDescendants));

@@ -188,7 +188,7 @@ fn check_subtree_fits(
         if length > MAX_FULL_NAME {
             return Ok(Err(UpdateGroupError::NameTooLong));
         }
-        for child in tx.all::<Subgroups>(&(realm.clone(), id))? {
+        for child in tx.first::<Subgroups>(&(realm.clone(), id), MAX_DESCENDANTS + 1)? {
             checked += 1;
             if checked > MAX_DESCENDANTS {
                 return Ok(Err(UpdateGroupError::TooManyDescendants));

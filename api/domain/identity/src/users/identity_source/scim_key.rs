@@ -7,6 +7,7 @@ use raft_store_core::{
 use super::record::IdentitySources;
 use crate::ids::{RealmId, SourceId};
 use crate::opaque_token::TokenHash;
+use crate::realms::realm;
 use crate::{restore, tables};
 
 /// The record of a SCIM key. All times are cluster time in ms.
@@ -76,6 +77,7 @@ pub fn find_valid_key(
     let source_key = (realm.clone(), id.clone());
     if read.level() < ScimKeys::SINCE
         || !read.get::<IdentitySources>(&source_key)?.is_some_and(|source| source.row.accepts_scim)
+        || realm::is_deleted(read, realm)?
     {
         return Ok(None);
     }

@@ -123,13 +123,16 @@ pub(crate) fn write_tombstone(tx: &mut Tx<'_>, user: &StoredRecord<Users>) -> Re
     Ok(())
 }
 
-/// Lists the users, in all realms, whose deletion is not complete. Users who are being erased are left to the erasure
-/// job.
+/// Lists the users of a realm whose deletion is not complete. Users who are being erased are left to the erasure job.
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_being_deleted(view: &View<'_>) -> Result<Vec<(RealmId, UserId)>, AbortError> {
-    let erased = erasure::users_being_erased(view)?;
-    let keys = view.scan_index::<UsersBeingDeleted>(&())?.into_iter().map(|stored| stored.key);
-    Ok(keys.filter(|key| !erased.contains(key)).collect())
+pub fn list_being_deleted(view: &View<'_>, realm: &RealmId) -> Result<Vec<UserId>, AbortError> {
+    // The index key is empty, so an entry begins with the user's key.
+    let keys = view.list_index_keys::<UsersBeingDeleted>(realm, usize::MAX)?;
+    if keys.is_empty() {
+        return Ok(Vec::new());
+    }
+    let erased = erasure::users_being_erased(view, realm)?;
+    Ok(keys.into_iter().map(|(_, id)| id).filter(|id| !erased.contains(id)).collect())
 }

@@ -12,6 +12,7 @@ use super::parts::{
 use super::similar_names::UsersByFullName;
 use super::source_link::SourceLink;
 use crate::ids::{RealmId, SourceId, UserId};
+use crate::mentions::MentionIndex;
 use crate::tables;
 use crate::text::fold;
 
@@ -221,6 +222,7 @@ impl Table for Users {
         UsersBeingDeleted,
         UsersByFullName,
         super::UsersByCanonicalIdentity,
+        MentionIndex<Self>,
     );
     type Sets = (UsersWithEmail, RealmAdministrators);
     const ID: TableId = tables::USERS;

@@ -248,7 +248,7 @@ fn job_removes_the_records_of_a_deleted_user() {
         fixture.transact(|tx| group::add_manager(tx, &vo(), id, uid(1), &root())).unwrap();
     }
     delete_user(&fixture, 1).unwrap();
-    assert_eq!(fixture.store.with_view(list_being_deleted).unwrap(), [(vo(), uid(1))]);
+    assert_eq!(fixture.store.with_view(|view| list_being_deleted(view, &vo())).unwrap(), [uid(1)]);
     // A deleted member does not prevent the deletion of a group, not even before the job has run.
     fixture.transact(|tx| group::delete(tx, &vo(), GroupId([1; 16]), &root())).unwrap();
     let run_purge_step = || fixture.store.run(|tx| purge_step(tx, &vo(), uid(1))).unwrap();
@@ -257,7 +257,7 @@ fn job_removes_the_records_of_a_deleted_user() {
         steps += 1;
     }
     assert_eq!(steps, 3);
-    assert_eq!(fixture.store.with_view(list_being_deleted).unwrap(), []);
+    assert_eq!(fixture.store.with_view(|view| list_being_deleted(view, &vo())).unwrap(), []);
     assert!(fixture.store.with_view(|view| group::list_memberships(view, &vo(), uid(1))).unwrap().is_empty());
     assert!(fixture.store.with_view(|view| group::list_managed_by(view, &vo(), uid(1))).unwrap().is_empty());
     assert_eq!(fixture.store.with_view(|view| password::load_hash(view, &vo(), uid(1))).unwrap(), None);

@@ -48,8 +48,8 @@ pub(super) async fn list_members(call: IamCall<(), IdPath>) -> ListResult<Resour
         |access, lists| {
             let id = id.clone()?;
             access.group(id)?.ok_or_else(|| super::group_not_found(&id.to_string()))?;
-            let members = access.members(id, None, usize::MAX)?.into_iter().map(|member| member.user_id().0);
-            Ok(lists.search_users_among(&members.collect::<Vec<_>>(), "", page.range()))
+            let members = lists.select_members(access, id)?;
+            Ok(lists.search_selected_users(&members, "", page.range()))
         },
         |access, renderer, id| Ok(access.user(UserId(id))?.map(|user| renderer.user_reference(&user))),
     );

@@ -115,9 +115,9 @@ impl InvitationBatch<'_> {
     ) -> Result<BTreeMap<String, InviteOutcome>, AbortError> {
         let request = self.request;
         let mut skipped = BTreeMap::new();
-        for pending in invitation::list(view, &request.page.call.realm, &request.caller)? {
+        for pending in invitation::list_open(view, request.realm(), &request.caller)? {
             let groups = pending.invitation.row.groups()?;
-            if pending.claimant.is_none() && self.groups.iter().all(|group| groups.contains(group)) {
+            if !pending.is_claimed && self.groups.iter().all(|group| groups.contains(group)) {
                 skipped.insert(mailbox::key(&pending.invitation.row.email), InviteOutcome::AlreadyInvited);
             }
         }

@@ -4,9 +4,9 @@ use axum::response::Response;
 use woad_enrolment::invitation::link::{self, CreateLinkError, NewLink};
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
+use woad_identity::InvitationId;
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::text::trim;
-use woad_identity::{InvitationId, RecordKey as _};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
@@ -66,8 +66,7 @@ async fn revoke(request: &AuthenticatedRequest, id: InvitationId) -> Result<Resp
     let lang = request.lang();
     let mut outcome = FlashMessage::failure(lang.text("invite-gone"));
     if request.is_redisplay() || !request.has_confirmed(REVOKE) {
-        let links = request.read(|view| link::list(view, request.realm(), &request.caller)).await?;
-        if let Some(found) = links.iter().find(|found| found.link.id() == id) {
+        if let Some(found) = request.read(|view| link::find(view, request.realm(), id, &request.caller)).await? {
             let prompt = ConfirmationPrompt {
                 title: lang.with("invite-link-revoke-title", "name", found.link.row.name.as_str()),
                 text: vec![plain(&lang.text("invite-link-revoke-text"))],

@@ -122,19 +122,19 @@ async fn render_once(request: &AuthenticatedRequest, state: InvitationsPageState
     let results_bytes = results.iter().map(ResultRow::html_bytes).sum();
     long_text::fit_texts_beside(lang, form.as_mut().map(|form| &mut form.emails), results_bytes);
     let loaded = request.read(|view| {
-        Ok((
-            request.layout(view, MenuSection::Requests)?,
-            build_tabs(request, view, Some(RequestsTab::Invitations))?,
-            invitation::list(view, &request.page.call.realm, &request.caller)?,
-        ))
+        let layout = request.layout(view, MenuSection::Requests)?;
+        let tabs = build_tabs(request, view, Some(RequestsTab::Invitations))?;
+        let invitations = invitation::list_open(view, request.realm(), &request.caller)?;
+        let open_count = lang.format_number(invitations.iter().filter(|open| !open.is_claimed).count());
+        let (visible, paging) = paginate(request, invitations);
+        let resolved = visible.into_iter().map(|open| open.resolve(view, &request.caller));
+        Ok((layout, tabs, open_count, resolved.collect::<Result<Vec<_>, _>>()?, paging))
     });
-    let (mut layout, tabs, invitations) = loaded.await?;
+    let (mut layout, tabs, open_count, visible, paging) = loaded.await?;
     let have_all_failed = !results.is_empty() && results.iter().all(|row| row.outcome.is_failure());
     layout.failed = have_all_failed || error.is_some() || !errors.is_empty();
     layout.outcome = notice.map(FlashMessage::success).or(layout.outcome);
     let status = if layout.failed { StatusCode::BAD_REQUEST } else { StatusCode::OK };
-    let open_count = lang.format_number(invitations.iter().filter(|open| open.claimant.is_none()).count());
-    let (visible, paging) = paginate(request, invitations);
     let (claims, open) =
         visible.into_iter().map(|open| InvitationRow::new(lang, open)).partition(|row| row.claim.is_some());
     let template = InvitationsPage {

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{AbortError, DAY_MS, Read, StoredRecord, Timestamp, Tx, TxDecision, View};
+use raft_store_core::limits::MAX_MUTATIONS;
+use raft_store_core::{AbortError, DAY_MS, Read, StoredRecord, Timestamp, Tx, TxDecision};
 use serde_json::json;
 
-use super::record::{ClientRegistration, Registrations, RegistrationsByExpiry, are_tables_available};
+use super::record::{ClientRegistration, Registrations};
 use super::{IDLE_LIFETIME_MS, owner};
 use crate::access::{Caller, WriteAccess};
 use crate::clients::client::{self, Client};
@@ -14,9 +15,9 @@ use crate::realms::realm::Realms;
 use crate::references::ReferenceTarget;
 use crate::references::find::list_referrers;
 
-/// Number of clients that one transaction deletes. Each takes at most 36 of the 1024 mutations allowed, including all
-/// its owners.
-const BATCH_SIZE: usize = 10;
+/// A transaction deletes no further client once it has this many mutations. A client takes about 40, including all its
+/// owners, and more if other records refer to it.
+const MUTATIONS_PER_STEP: usize = MAX_MUTATIONS / 2;
 
 /// Whether a use of the client should be recorded. That happens once a day, so that issuing tokens normally needs no
 /// write.
@@ -57,19 +58,6 @@ fn retention_ms(client: &Client, realm: &StoredRecord<Realms>) -> u64 {
     (u64::from(refresh) * 1000).max(IDLE_LIFETIME_MS) + DAY_MS
 }
 
-/// Lists the next batch of clients that have expired from disuse, for [`expire`].
-///
-/// # Errors
-/// When storage fails.
-pub fn list_expired(view: &View<'_>) -> Result<Vec<(RealmId, ClientId)>, AbortError> {
-    if !are_tables_available(view) {
-        return Ok(Vec::new());
-    }
-    let next = view.page_index::<RegistrationsByExpiry>(&(), None, BATCH_SIZE)?;
-    let now = view.now().0;
-    Ok(next.into_iter().take_while(|stored| stored.row.expires_at_ms <= now).map(|stored| stored.key).collect())
-}
-
 /// Whether an administrator has configured something that the client would lose by registering again. Such a client
 /// does not expire.
 ///
@@ -83,7 +71,8 @@ pub fn has_administrator_decision(read: &impl Read, realm: &RealmId, id: &Client
     Ok(row.overrides_document() || !list_referrers(read, realm, &ReferenceTarget::Client(id.to_string()))?.is_empty())
 }
 
-/// Deletes those of these clients that are still unused and not restricted, and returns their number.
+/// Deletes those of these clients that are still unused and not restricted, as far as they fit in one
+/// transaction, and returns their number.
 ///
 /// # Errors
 /// When storage fails.
@@ -94,6 +83,9 @@ pub fn expire(
 ) -> Result<TxDecision<usize>, AbortError> {
     let mut deleted: BTreeMap<&RealmId, Vec<&str>> = BTreeMap::new();
     for key in clients {
+        if tx.mutation_count() >= MUTATIONS_PER_STEP {
+            break;
+        }
         let now = tx.now().0;
         let expired = tx.get::<Registrations>(key)?.filter(|stored| (1..=now).contains(&stored.row.expires_at_ms));
         let Some(StoredRecord { row: registration, .. }) = expired else { continue };

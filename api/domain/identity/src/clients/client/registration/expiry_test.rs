@@ -23,7 +23,8 @@ impl TestRealm {
     fn expire_clients(&self) -> usize {
         let mut deleted = 0;
         loop {
-            let expired_clients: Vec<(RealmId, _)> = self.store.with_view(list_expired).unwrap();
+            let expired_clients: Vec<(RealmId, _)> =
+                self.store.with_view(|view| list_expired(view, &vo(), 10)).unwrap();
             match self.store.run(|tx| expire(tx, &expired_clients, &crate::access::Caller::system())).unwrap() {
                 0 => return deleted,
                 count => deleted += count,
@@ -180,7 +181,7 @@ fn a_restricted_client_neither_expires_nor_can_be_deleted_by_its_owner() {
     fixture.advance_seconds(DAY_SECS);
     assert_eq!(fixture.expire_clients(), 0);
     assert!(fixture.client_exists(&registered) && fixture.client_exists(&anonymous));
-    assert_eq!(fixture.store.with_view(list_expired).unwrap(), []);
+    assert_eq!(fixture.store.with_view(|view| list_expired(view, &vo(), 10)).unwrap(), []);
 }
 
 #[test]

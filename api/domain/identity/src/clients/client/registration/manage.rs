@@ -12,7 +12,7 @@ use crate::clients::client::update::diff_fields;
 use crate::clients::client::{self, Client, Clients, InvalidClientError, secret};
 use crate::ids::{ClientId, RealmId};
 use crate::opaque_token::TokenHash;
-use crate::realms::realm::Realms;
+use crate::realms::realm::{self, Realms};
 use crate::tokens::realm_scope;
 use crate::tokens::scope::ScopeList;
 use crate::{TxResult, fail};
@@ -68,6 +68,7 @@ pub fn load_authorized(
 ) -> Result<Result<StoredRecord<Clients>, RegistrationError>, AbortError> {
     let stored = client::get(read, realm, request.id)?;
     let stored = match request.token {
+        Some(_) if realm::is_deleted(read, realm)? => Err(RegistrationError::InvalidToken),
         Some(token) => stored.filter(|client| accepts_token(&client.row, token)).ok_or(RegistrationError::InvalidToken),
         None if caller.is_anonymous() => Err(RegistrationError::LoginRequired),
         None => {

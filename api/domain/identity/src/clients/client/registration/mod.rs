@@ -15,6 +15,7 @@ mod assign_owner;
 mod claim;
 pub mod document;
 mod expiry;
+mod expiry_index;
 mod federated;
 mod form_client_id;
 mod locked_values;
@@ -42,7 +43,8 @@ mod tests;
 
 pub use assign_owner::{OwnerError, add_owner, remove_owner};
 pub use claim::redeem;
-pub use expiry::{expire, has_administrator_decision, list_expired, record_use, should_record_use};
+pub use expiry::{expire, has_administrator_decision, record_use, should_record_use};
+pub use expiry_index::{RegistrationsByRealmExpiry, list_expired};
 pub use federated::{
     ChainStatus, FederationMember, ResolutionCause, build_member_defaults, load_chain_status, register_member,
 };

@@ -4,7 +4,9 @@ use raft_store_core::{
     AbortError, ClusterLevel, Index, IndexId, Read, RecordSet, SetAccessPath, SetId, Table, TableId, Timestamp,
 };
 
+use super::expiry_index::RegistrationsByRealmExpiry;
 use crate::ids::{ClientId, RealmId, UserId};
+use crate::mentions::MentionIndex;
 use crate::tables;
 
 /// The cluster level from which dynamic client registration is available.
@@ -115,7 +117,7 @@ pub struct Registrations;
 impl Table for Registrations {
     type Key = (RealmId, ClientId);
     type Row = ClientRegistration;
-    type Indexes = (RegistrationsByExpiry,);
+    type Indexes = (RegistrationsByExpiry, RegistrationsByRealmExpiry, MentionIndex<Self>);
     type Sets = ();
     const ID: TableId = tables::REGISTRATIONS;
     const NAME: &'static str = "client registrations";

@@ -70,7 +70,8 @@ impl SignedRequest {
         let Some(client) = client::get(read, &realm.key, &self.error_redirect.client_id)? else {
             return Ok(Err(AuthorizePageError::ClientUnknown.into()));
         };
-        Ok(match self.object.verify(&client.row, fetched, &realm.row.issuer, read.now()) {
+        let issuer = realm.row.select_issuer(read.now(), |issuer| self.object.is_addressed_to(issuer));
+        Ok(match self.object.verify(&client.row, fetched, issuer, read.now()) {
             Ok(signed_parameters) => AuthorizationRequest::parse(&signed_parameters).map(ParsedRequest::mark_signed),
             Err(error) => Err(self.reject(error)),
         })

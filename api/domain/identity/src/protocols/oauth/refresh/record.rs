@@ -141,18 +141,18 @@ impl RecordSet for ExchangedOfUser {
 /// Deletes at most `limit` families of a user who is being deleted, and returns their number. While the index of
 /// families from token exchange is still being filled after an upgrade, those families are left to expire.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, AbortError> {
-    let mut families = tx.all::<FamiliesOfUser>(&(realm.clone(), user))?;
+    let mut families = tx.first::<FamiliesOfUser>(&(realm.clone(), user), limit)?;
     for shard in 0..EXCHANGED_SHARDS {
         if families.len() >= limit {
             break;
         }
-        match tx.all::<ExchangedOfUser>(&(realm.clone(), user, shard)) {
+        match tx.first::<ExchangedOfUser>(&(realm.clone(), user, shard), limit - families.len()) {
             Err(abort) if abort.needs_level().is_some() || abort.is_backfilling() => break,
             result => families.extend(result?),
         }
     }
-    for family in families.iter().take(limit) {
+    for family in &families {
         tx.delete::<RefreshFamilies>(&family.key)?;
     }
-    Ok(families.len().min(limit))
+    Ok(families.len())
 }

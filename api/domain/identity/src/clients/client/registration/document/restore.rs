@@ -35,7 +35,8 @@ pub(crate) fn can_register_again(
     if client::get(restore_point, realm, id)?.is_some() {
         return Ok(false);
     }
-    let is_listed = realm::get(restore_point, realm)?.is_some_and(|realm| find_source(&realm.row, id.as_str()).is_ok());
+    let is_listed =
+        realm::get_recoverable(restore_point, realm)?.is_some_and(|realm| find_source(&realm.row, id.as_str()).is_ok());
     Ok(is_listed || client::get(last, realm, id)?.is_some_and(|client| client.row.document.is_some()))
 }
 

@@ -58,5 +58,5 @@ pub fn find_source<'a>(realm: &'a Realm, client_id: &str) -> Result<&'a str, Doc
     let find = |wanted: &str| realm.client_document_sources.split_whitespace().find(|entry| *entry == wanted);
     let source = find(client_id).or_else(|| find(url.authority()).filter(|_| url.query().is_none()));
     // The ID tokens of a client with the issuer as its ID would have the realm as their audience.
-    source.filter(|_| client_id != realm.issuer).ok_or(DocumentError::NotAllowed)
+    source.filter(|_| realm.reserved_issuers().all(|issuer| issuer != client_id)).ok_or(DocumentError::NotAllowed)
 }

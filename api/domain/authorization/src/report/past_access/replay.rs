@@ -1,31 +1,26 @@
-//! The report on users' groups and roles at an earlier time, computed by replaying the audit chain up to that time.
+//! Replays audit events into the users, groups and roles that existed after them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use memchr::memmem;
-use raft_store_core::{AbortError, AuditChain, View};
+use raft_store_core::audit::StoredEvent;
+use raft_store_core::{AbortError, View};
 use serde_json::Value;
-use woad_identity::events::audit::{self, AuditEventBody};
 use woad_identity::users::admin_role::RoleHolder;
 use woad_identity::users::app_role::RoleName;
 use woad_identity::users::group::{MAX_DEPTH, MembershipPeriod};
 use woad_identity::{GroupId, RealmId, UserId};
 
-use super::access_filter::{AccessEntry, AccessFilter};
-use super::table::{ReportRow, ReportStep, ReportTable};
+use super::event::{AccessEvent, is_about_session};
 use crate::find;
+use crate::report::access_filter::{AccessEntry, AccessFilter};
+use crate::report::table::ReportRow;
 
-/// The number of events that one step reads.
-const EVENTS_PER_STEP: usize = 500;
 /// The number of users whose rows one step builds.
 const USERS_PER_STEP: usize = 100;
-const PRUNED: &str = "the oldest audit events have been pruned: the access that they granted is missing";
-const ERASED: &str = "some audit events were erased: the access that they granted is missing, and the access that \
-    they revoked is still listed";
 
 /// The state that results from the events replayed so far.
 #[derive(Default)]
-struct ReplayedState {
+pub(super) struct ReplayedState {
     /// Every user, and whether they are active (not suspended).
     users: BTreeMap<UserId, bool>,
     /// The name and parent of each group.
@@ -86,70 +81,49 @@ impl ReplayedState {
     }
 
     /// Applies an event to the state. Returns `None` if the event is not relevant to this report.
-    fn apply_event(&mut self, body: &AuditEventBody<'_>, time_ms: u64) -> Option<()> {
-        let string_field = |name| body.changes.get(name).and_then(Value::as_str);
-        let string_list =
-            |name| body.changes.get(name).and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str);
-        let time_field = |name| body.changes.get(name).and_then(Value::as_u64).unwrap_or_default();
-        let parse_user = || UserId::parse(&body.object).ok();
-        let parse_group = || GroupId::parse(&body.object).ok();
-        let parse_member = || UserId::parse(string_field("user")?).ok();
-        let parse_role = || RoleName::parse(string_field("role")?).ok();
-        let validity = MembershipPeriod { starts_ms: time_field("starts_ms"), expires_ms: time_field("ends_ms") };
-        let parent = string_field("parent").and_then(|id| GroupId::parse(id).ok());
-        // A change that a restore has reapplied is identified by its `kind`.
-        let event_name = if body.event_name == "restore.repeat" { string_field("kind")? } else { &body.event_name };
-        let parse_holder = || {
-            if event_name.starts_with("group") {
-                parse_group().map(RoleHolder::Group)
-            } else {
-                parse_user().map(RoleHolder::User)
-            }
-        };
+    fn apply_event(&mut self, event: &AccessEvent<'_>, time_ms: u64) -> Option<()> {
+        let (event_name, body, validity, parent) = (event.name(), &event.0, event.validity(), event.parent());
         match event_name {
             "user.create" => {
-                self.users.insert(parse_user()?, body.changes.get("active") != Some(&Value::Bool(false)));
+                self.users.insert(event.object_user()?, body.changes.get("active") != Some(&Value::Bool(false)));
             }
             "user.suspend" | "suspension" | "deletion" | "user.restore" => {
-                self.users.insert(parse_user()?, event_name == "user.restore");
+                self.users.insert(event.object_user()?, event_name == "user.restore");
             }
-            "user.delete" => {
-                self.users.remove(&parse_user()?);
-                self.memberships.remove(&parse_user()?);
-                self.assignments.remove(&parse_holder()?);
+            "user.delete" | "user.erase" => {
+                self.users.remove(&event.object_user()?);
+                self.memberships.remove(&event.object_user()?);
+                self.assignments.remove(&event.holder()?);
             }
-            "group.create" => drop(self.groups.insert(parse_group()?, (string_field("name")?.to_owned(), parent))),
-            "group.update" => string_field("name")?.clone_into(&mut self.groups.get_mut(&parse_group()?)?.0),
-            "group.move" => self.groups.get_mut(&parse_group()?)?.1 = parent,
+            "group.create" => drop(self.groups.insert(event.object_group()?, (event.text("name")?.to_owned(), parent))),
+            "group.update" => event.text("name")?.clone_into(&mut self.groups.get_mut(&event.object_group()?)?.0),
+            "group.move" => self.groups.get_mut(&event.object_group()?)?.1 = parent,
             "group.delete" => {
-                let deleted = parse_group()?;
+                let deleted = event.object_group()?;
                 self.groups.remove(&deleted);
                 self.assignments.remove(&RoleHolder::Group(deleted));
                 self.memberships
                     .values_mut()
                     .for_each(|user_memberships| user_memberships.retain(|id, _| *id != deleted));
             }
-            "group.add_member" => self.add_member(parse_member()?, parse_group()?, validity, time_ms),
+            "group.add_member" => self.add_member(event.member()?, event.object_group()?, validity, time_ms),
             "group.remove_member" | "member" => {
-                let left_groups: Vec<GroupId> = string_list("left").filter_map(|id| GroupId::parse(id).ok()).collect();
-                self.memberships.get_mut(&parse_member()?)?.retain(|id, _| !left_groups.contains(id));
+                let left_groups: Vec<GroupId> = event.texts("left").filter_map(|id| GroupId::parse(id).ok()).collect();
+                self.memberships.get_mut(&event.member()?)?.retain(|id, _| !left_groups.contains(id));
             }
             "app_role.define" | "app-role-includes" => {
-                self.roles.insert(
-                    RoleName::parse(&body.object).ok()?,
-                    string_list("includes").filter_map(|name| RoleName::parse(name).ok()).collect(),
-                );
+                self.roles.insert(event.object_role()?, event.included_roles().collect());
             }
             "app_role.delete" | "app-role-deletion" => self.remove_roles(|role| role.to_string() == body.object),
             "client.delete" | "client.expire" => self.remove_roles(|role| role.application() == body.object),
             "user.grant_app_role" | "group.grant_app_role" => {
-                self.assignments.entry(parse_holder()?).or_default().insert(parse_role()?, validity);
+                self.assignments.entry(event.holder()?).or_default().insert(event.role()?, validity);
             }
             "app-role" | "group-app-role" if validity.expires_ms != 0 => {
-                self.assignments.get_mut(&parse_holder()?)?.get_mut(&parse_role()?)?.expires_ms = validity.expires_ms;
+                self.assignments.get_mut(&event.holder()?)?.get_mut(&event.role()?)?.expires_ms = validity.expires_ms;
             }
             "user.withdraw_app_role" | "group.withdraw_app_role" | "app-role" | "group-app-role" => {
-                self.assignments.get_mut(&parse_holder()?)?.remove(&parse_role()?);
+                self.assignments.get_mut(&event.holder()?)?.remove(&event.role()?);
             }
             _ => return None,
         }
@@ -205,49 +179,32 @@ impl ReplayedState {
         entries
     }
 
-    /// Replays the next batch of events up to a time. Returns whether more events remain.
-    fn replay(
-        &mut self,
-        view: &View<'_>,
-        realm: &RealmId,
-        replayed: &mut u64,
-        until: u64,
-        table: &mut ReportTable,
-    ) -> Result<bool, AbortError> {
-        let pruned = view.audit_base(realm.as_str())?.head.count;
-        if *replayed < pruned {
-            *replayed = pruned;
-            table.missing = Some(PRUNED);
-        }
-        let mut events = view.audit_events(realm.as_str(), *replayed + 1, EVENTS_PER_STEP)?;
-        events.retain(|event| event.timestamp.0 <= until);
-        audit::fill_redacted_bodies(view, &AuditChain::Realm(realm.to_string()), &mut events)?;
-        for event in &events {
-            *replayed = event.number;
-            // Most events are sign-ins.
-            if memmem::find(&event.body, br#""what":"session."#).is_some() {
-                continue;
-            }
-            match serde_json::from_slice(&event.body) {
-                Ok(body) => drop(self.apply_event(&body, event.timestamp.0)),
-                Err(_) => table.missing = table.missing.or(Some(ERASED)),
-            }
-        }
-        Ok(events.len() == EVENTS_PER_STEP)
+    /// Applies the next event. Returns `false` if its body was erased.
+    pub(super) fn replay_event(&mut self, event: &StoredEvent) -> bool {
+        is_about_session(&event.body)
+            || serde_json::from_slice(&event.body)
+                .map(|body| self.apply_event(&AccessEvent(body), event.timestamp.0))
+                .is_ok()
+    }
+
+    /// Limits the report to some users.
+    pub(super) fn retain_users(&mut self, is_reported: impl Fn(UserId) -> bool) {
+        self.users.retain(|user, _| is_reported(*user));
+    }
+
+    pub(super) fn has_users(&self) -> bool {
+        !self.users.is_empty()
     }
 
     /// Builds the rows for the next batch of users and removes those users from the state. The rows use current user
     /// names.
-    fn take_rows(
+    pub(super) fn take_rows(
         &mut self,
         view: &View<'_>,
         realm: &RealmId,
         filter: &AccessFilter,
         time_ms: u64,
     ) -> Result<Vec<ReportRow>, AbortError> {
-        if let AccessFilter::User(selected_user) = filter {
-            self.users.retain(|user, _| user == selected_user);
-        }
         let mut rows = Vec::new();
         for _ in 0..USERS_PER_STEP {
             let Some((user, active)) = self.users.pop_first() else { break };
@@ -260,20 +217,4 @@ impl ReplayedState {
         }
         Ok(rows)
     }
-}
-
-pub(super) fn build_step(filter: AccessFilter, time_ms: u64) -> ReportStep {
-    let mut state = ReplayedState::default();
-    let mut replayed = 0;
-    let mut is_replaying = true;
-    Box::new(move |view, realm, table| {
-        // This report cannot be resumed from a cursor.
-        table.next = None;
-        if is_replaying {
-            is_replaying = state.replay(view, &realm.key, &mut replayed, time_ms, table)?;
-            return Ok(true);
-        }
-        table.rows.extend(state.take_rows(view, &realm.key, &filter, time_ms)?);
-        Ok(!state.users.is_empty())
-    })
 }

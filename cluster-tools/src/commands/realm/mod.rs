@@ -1,5 +1,8 @@
 //! `woadctl realm`: manages realms.
 
+mod deletion;
+mod issuer;
+
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
@@ -23,12 +26,22 @@ use crate::table::{array_field, extract_rows, format_cell, render_columns, rende
 pub(crate) enum RealmCommand {
     /// Create a realm with its first signing keys.
     Create(CreateRealmArgs),
-    /// List all realms.
+    /// List all realms, and the deleted ones with their purge times.
     List,
     /// Show a realm with its settings.
     Show(ShowRealmArgs),
-    /// Update a realm's name, host names, logo and settings. Its ID and issuer cannot be changed.
+    /// Update a realm's name, host names, logo and settings. Its ID cannot be changed.
     Update(UpdateRealmArgs),
+    /// Change a realm's issuer, after listing what depends on it. The old one is accepted until its tokens expire.
+    SetIssuer(issuer::SetIssuerArgs),
+    /// Stop accepting a previous issuer before its time.
+    RetireIssuer(issuer::RetireIssuerArgs),
+    /// Delete a realm. It stops serving immediately, and can be recovered until it is purged.
+    Delete(deletion::DeleteRealmArgs),
+    /// Put a deleted realm back into service.
+    Recover(deletion::RecoverRealmArgs),
+    /// Permanently remove a deleted realm's data now.
+    Purge(deletion::PurgeRealmArgs),
 }
 
 #[derive(Args)]
@@ -82,7 +95,8 @@ const FIELDS: [(&str, &str); 5] =
 fn render_realm(realm: &Value) -> String {
     let settings = realm.get("settings").unwrap_or(&Value::Null);
     let labels: Vec<_> = field_labels::<RealmSettings>().collect();
-    format!("{}\n{}", render_key_values(realm, &FIELDS), render_key_values(settings, &labels))
+    let previous = issuer::render_previous(realm);
+    format!("{}{previous}\n{}", render_key_values(realm, &FIELDS), render_key_values(settings, &labels))
 }
 
 /// Returns the ID of the login's realm or else of the only realm, for a command that specifies none.
@@ -95,6 +109,9 @@ pub(crate) async fn find_only_realm(connection: &ConnectionArgs) -> Result<Strin
     let ids: Vec<String> = array_field(&response, "realms").iter().map(|realm| format_cell(realm, "id")).collect();
     match ids.as_slice() {
         [only] => Ok(only.clone()),
+        [] if !array_field(&response, "deleted").is_empty() => {
+            Err(CliError::Usage("every realm is deleted; woadctl realm recover ID recovers one".to_owned()))
+        }
         [] => Err(CliError::Usage("there is no realm yet; woadctl realm create creates one".to_owned())),
         [first, ..] => {
             let id_list = ids.join(", ");
@@ -111,12 +128,17 @@ pub(crate) async fn run(operator: &OperatorContext, command: RealmCommand) -> Re
         RealmCommand::List => {
             let render_table = |response: &Value| {
                 let rows = extract_rows(response, "realms", &["id", "issuer", "hosts", "created_ms"]);
-                render_columns(&["ID", "ISSUER", "HOSTS", "CREATED"], &rows)
+                render_columns(&["ID", "ISSUER", "HOSTS", "CREATED"], &rows) + &deletion::render_deleted(response)
             };
             operator.call_and_show(ApiCall::new(&LIST, &[]), render_table).await
         }
         RealmCommand::Show(args) => operator.call_and_show(ApiCall::new(&SHOW, &[&args.realm]), render_realm).await,
         RealmCommand::Update(args) => update(operator, args).await,
+        RealmCommand::SetIssuer(args) => issuer::set(operator, args).await,
+        RealmCommand::RetireIssuer(args) => issuer::retire(operator, args).await,
+        RealmCommand::Delete(args) => deletion::delete(operator, args).await,
+        RealmCommand::Recover(args) => deletion::recover(operator, args).await,
+        RealmCommand::Purge(args) => deletion::purge(operator, args).await,
     }
 }
 
