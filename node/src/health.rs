@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use raft_store::limits::READ_REPLICA_MAX_QUORUM_AGE;
 use raft_store_core::cluster::{DiskSpace, NodeHealth};
 use serde_json::{Map, Value, json};
 
@@ -66,6 +67,7 @@ impl HealthAssessment {
 fn build_checks(health: &NodeHealth) -> Vec<ReadinessCheck> {
     let to_millis = |age: Duration| u64::try_from(age.as_millis()).unwrap_or(u64::MAX);
     let check = |name, ok, observed| ReadinessCheck { name, ok, observed };
+    let max_quorum_age = if health.is_learner { READ_REPLICA_MAX_QUORUM_AGE } else { MAX_QUORUM_AGE };
     vec![
         check("member", health.initialised, json!(health.initialised)),
         check("storage", health.storage_ok, json!(health.storage_ok)),
@@ -73,7 +75,7 @@ fn build_checks(health: &NodeHealth) -> Vec<ReadinessCheck> {
         check("leader", health.leader.is_some(), json!(health.leader)),
         check(
             "quorum",
-            health.quorum_age.is_some_and(|age| age <= MAX_QUORUM_AGE),
+            health.quorum_age.is_some_and(|age| age <= max_quorum_age),
             json!({"age_ms": health.quorum_age.map(to_millis)}),
         ),
         check("lag", health.apply_lag <= MAX_APPLY_LAG, json!({"entries": health.apply_lag})),
@@ -100,6 +102,7 @@ mod tests {
             recovered: true,
             leader: Some(2),
             quorum_age: Some(Duration::from_millis(90)),
+            is_learner: false,
             apply_lag: 3,
             sealed: false,
             clock_offset_ms: Some(-12),
@@ -150,6 +153,15 @@ mod tests {
             assert_eq!(failed, [name]);
             assert_eq!(observed.live, name != "storage");
         }
+    }
+
+    #[test]
+    fn read_replica_stays_ready_for_longer_without_a_quorum() {
+        let is_ready = |age_ms| {
+            let health = NodeHealth { is_learner: true, quorum_age: Some(Duration::from_millis(age_ms)), ..healthy() };
+            HealthAssessment::new(NodePhase::Running, Some(&health)).is_ready()
+        };
+        assert_eq!([1_501, 5_000, 5_001].map(is_ready), [true, true, false]);
     }
 
     #[test]

@@ -6,6 +6,9 @@ use woad_admission::{ConnectionCaps, ThrottleLimits};
 
 /// A connection is closed if its handshake takes longer than this.
 pub const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
+/// A read replica is not ready, and reports that it is cut off, when no quorum has responded for this long. At 300 ms
+/// of round trip, its state is normally confirmed within a second, and within four after a leader change.
+pub const READ_REPLICA_MAX_QUORUM_AGE: Duration = Duration::from_secs(5);
 /// Limits for connections from members, and for connections still in the handshake. Each member holds only a few.
 pub const MEMBER_CONNECTIONS: ConnectionCaps = ConnectionCaps { total: 512, per_source: 64, fresh_per_source: 64 };
 /// Limits for connections without a certificate. They cost nothing to open, and can only be used to join.

@@ -99,6 +99,7 @@ impl Node {
             recovered: self.recovered.load(std::sync::atomic::Ordering::Relaxed),
             leader: metrics.current_leader,
             quorum_age,
+            is_learner: crate::net::is_learner(&metrics.membership_config, self.cluster.node),
             apply_lag: committed.saturating_sub(applied),
             sealed: self.cluster.sealer.is_sealed(),
             clock_offset_ms: self.cluster.clock_offsets.skew_ms(self.cluster.node, &self.cluster.voters()),

@@ -40,6 +40,7 @@ mod ports;
 mod private_key_jwt;
 mod program;
 pub mod raw_connection;
+mod read_replica;
 mod realm;
 mod replicated_state;
 mod response;

@@ -65,11 +65,14 @@ impl ProxyFaults {
         }
     }
 
-    /// Returns the time at which to forward a frame of this length that has just arrived.
-    fn due_time(&self, length: usize) -> Instant {
+    /// Returns the time at which to forward a frame of this length that has just arrived on a connection of `caller`.
+    fn due_time(&self, caller: IpAddr, length: usize) -> Instant {
         let hold = self.delay_ms.load(Ordering::Relaxed);
-        let jitter = u64::try_from(length).unwrap_or_default().wrapping_mul(7_919) % (hold + 1);
-        Instant::now() + Duration::from_millis(if hold > 0 { hold / 2 + jitter } else { 0 })
+        let scatter = u64::try_from(length).unwrap_or_default().wrapping_mul(7_919);
+        let delay = Duration::from_millis(if hold > 0 { hold / 2 + scatter % (hold + 1) } else { 0 });
+        let one_way = self.caller_faults(caller).round_trip / 2;
+        let jitter = one_way * u32::try_from(scatter % 21).unwrap_or_default() / 100;
+        Instant::now() + delay + one_way + jitter
     }
 }
 
@@ -189,6 +192,12 @@ impl PeerProxy {
         self.faults.delay_ms.store(u64::try_from(delay.as_millis()).unwrap_or_default(), Ordering::Relaxed);
     }
 
+    /// Moves `caller` away by this round-trip time, plus up to 20 % of jitter. A new connection first takes two round
+    /// trips, for the TCP and TLS handshakes.
+    pub fn set_round_trip(&self, caller: IpAddr, round_trip: Duration) {
+        self.faults.callers().entry(caller).or_default().round_trip = round_trip;
+    }
+
     /// Holds the responses on each connection of `caller` in a backlog, from the first request that contains `marker`.
     /// HTTP/2 pings still pass, so the connection stays open however long it is held.
     pub fn hold_responses(&self, caller: IpAddr, marker: &[u8]) {
@@ -206,8 +215,8 @@ impl PeerProxy {
         self.faults.callers().entry(caller).or_default().drops_requests = true;
     }
 
-    /// Undoes [`Self::hold_responses`] and [`Self::drop_requests`], and closes all connections, since they may have
-    /// lost frames.
+    /// Undoes [`Self::set_round_trip`], [`Self::hold_responses`] and [`Self::drop_requests`], and closes all
+    /// connections, since they may have lost frames.
     pub fn restore_callers(&self) {
         self.faults.callers().clear();
         self.reset_connections();
@@ -247,6 +256,10 @@ impl ProxyBackend {
     async fn proxy_connection(&self, stream: TcpStream) -> Result<()> {
         stream.set_nodelay(true)?;
         let source = stream.peer_addr()?.ip();
+        let round_trip = self.faults.caller_faults(source).round_trip;
+        if !round_trip.is_zero() {
+            tokio::time::sleep(round_trip * 2).await;
+        }
         let from = self.acceptor()?.accept(stream).await?;
         let certificate = from.get_ref().1.peer_certificates().and_then(<[_]>::first).cloned();
         let caller = certificate.and_then(|certificate| self.find_member_identity(&certificate));
@@ -261,7 +274,7 @@ impl ProxyBackend {
         let has_backlog = AtomicBool::new(false);
         let (hold, backlog_rx) = mpsc::channel(MAX_QUEUED_FRAMES);
         let drain = backlog::drain(backlog_rx, response_tx.clone(), || self.faults.caller_faults(source).drain_gap);
-        let read = self.forward_responses(to_read, response_tx, &has_backlog, hold);
+        let read = self.forward_responses(source, to_read, response_tx, &has_backlog, hold);
         let responses = async { tokio::join!(read, drain, forward_frames(response_rx, from_write)) };
         tokio::select! {
             result = self.forward_requests(source, from_read, request_tx, &has_backlog) => result,
@@ -292,13 +305,14 @@ impl ProxyBackend {
             if kind == DATA {
                 self.faults.corrupt(&mut payload);
             }
-            to.send((self.faults.due_time(payload.len()), [header.as_slice(), &payload].concat())).await?;
+            to.send((self.faults.due_time(source, payload.len()), [header.as_slice(), &payload].concat())).await?;
         }
     }
 
     /// Forwards responses frame by frame.
     async fn forward_responses(
         &self,
+        source: IpAddr,
         mut from: impl AsyncRead + Unpin,
         to: mpsc::Sender<ScheduledFrame>,
         has_backlog: &AtomicBool,
@@ -312,7 +326,7 @@ impl ProxyBackend {
             } else if kind != PING && has_backlog.load(Ordering::Relaxed) {
                 backlog.send(frame).await?;
             } else {
-                to.send((self.faults.due_time(frame.len()), frame)).await?;
+                to.send((self.faults.due_time(source, frame.len()), frame)).await?;
             }
         }
     }

@@ -1,5 +1,7 @@
 //! Test realms and their clients, created through the admin API.
 
+use std::time::Duration;
+
 use anyhow::{Context as _, Result};
 use serde_json::{Value, json};
 
@@ -64,6 +66,22 @@ impl Realm {
     /// When the request is rejected.
     pub async fn create_client(&self, admin: &AdminClient, id: &str) -> Result<Client> {
         self.create_client_from(admin, &Self::client_body(id)).await
+    }
+
+    /// Creates a client with the default settings for tests, which accepts state up to `max_staleness` old.
+    ///
+    /// # Errors
+    /// When the request is rejected.
+    pub async fn create_client_with_staleness(
+        &self,
+        admin: &AdminClient,
+        id: &str,
+        max_staleness: Duration,
+    ) -> Result<Client> {
+        let mut body = Self::client_body(id);
+        let fields = body.get_mut("client").and_then(Value::as_object_mut).context("no client fields")?;
+        fields.insert("max_staleness_seconds".to_owned(), max_staleness.as_secs().into());
+        self.create_client_from(admin, &body).await
     }
 
     /// Creates the client that `body` describes. The node generates an ID if the body has none. A public client has an

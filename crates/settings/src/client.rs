@@ -236,6 +236,12 @@ macro_rules! client_fields {
             #[shown(label = "introspects own audience only", option = "introspect-own-audience-only", value = Switch)]
             #[stored(bool, tag = "50", since = 1, limits = any)]
             introspect_own_audience_only: bool,
+
+            /// Maximum age of the data from which a node may answer the client's introspection and policy decision
+            /// requests, up to 5m. A revocation can be missed for that long; 0 always uses current data.
+            #[shown(label = "max staleness", option = "max-staleness", value = Seconds)]
+            #[stored(uint32, tag = "106", since = 4, limits = staleness_limit())]
+            max_staleness_seconds: u32,
         }
     };
 }

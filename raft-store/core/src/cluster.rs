@@ -370,6 +370,8 @@ pub struct NodeHealth {
     /// Time since this node sent its last successful `ReadIndex`; `None` if there has been none since startup. A quorum
     /// acknowledged the leader after that request was sent, however late the responses arrived.
     pub quorum_age: Option<Duration>,
+    /// Whether the node is a member without a vote, such as a read replica. It may be far from the voters.
+    pub is_learner: bool,
     /// The number of committed entries that are not applied yet.
     pub apply_lag: u64,
     /// Whether the node lacks the cluster key.

@@ -55,7 +55,7 @@ impl<A> TxDecision<A> {
     }
 }
 
-/// How fresh a view must be (docs/internals/store.md, rules 13 and 14).
+/// How fresh a view must be (docs/internals/store.md, rules 13, 14 and 26).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Freshness {
     /// Sees everything acknowledged on any node before the call. Fails with [`StoreError::Unavailable`] without a
@@ -70,6 +70,13 @@ pub enum Freshness {
     Issuing {
         /// The realm's grace period; zero for none.
         grace: Duration,
+    },
+    /// Sees everything acknowledged on any node more than `max_age` before the result is returned. Serves local state
+    /// without waiting if that was confirmed recently enough, and is otherwise linearizable. The closure may run twice.
+    /// The response's age is zero only if the read was linearizable.
+    Bounded {
+        /// The maximum age of the state; zero for a linearizable read.
+        max_age: Duration,
     },
 }
 

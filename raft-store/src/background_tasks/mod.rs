@@ -29,10 +29,8 @@ const HELLO_INTERVAL: Duration = Duration::from_secs(1);
 /// Interval between hellos until the clocks of a majority of the voters are known. Until then, a leader provides no
 /// time and no node can read.
 const INITIAL_HELLO_INTERVAL: Duration = Duration::from_millis(100);
-/// Interval between freshness probes.
+/// Interval between freshness probes, which keep the state confirmed for reads that accept older state.
 const PROBE_INTERVAL: Duration = Duration::from_millis(100);
-/// The timeout of a freshness probe.
-const PROBE_TIMEOUT: Duration = Duration::from_millis(450);
 /// Interval between updates of the synced log position in the sentinel (docs/internals/store.md, rule 15).
 const SENTINEL_INTERVAL: Duration = Duration::from_secs(1);
 /// Interval between checks of free disk space.
@@ -80,6 +78,7 @@ impl BackgroundTasks {
             }};
         }
         duty!(HELLO_INTERVAL, send_hellos);
+        duty!(HELLO_INTERVAL, send_learner_hellos);
         duty!(HELLO_INTERVAL, sync_addresses);
         duty!(HELLO_INTERVAL, discover_leader);
         duty!(PROBE_INTERVAL, probe);
@@ -98,10 +97,20 @@ impl BackgroundTasks {
     }
 
     async fn send_hellos(&self) {
-        self.cluster.broadcast_hello().await;
+        self.cluster.greet_voters().await;
         while !self.cluster.has_clock_quorum() && !self.stop.is_cancelled() {
             tokio::time::sleep(INITIAL_HELLO_INTERVAL).await;
-            self.cluster.broadcast_hello().await;
+            self.cluster.greet_voters().await;
+        }
+    }
+
+    /// Each round has its own task, because a learner that does not respond delays it beyond the next one.
+    #[expect(clippy::unused_async, reason = "all background tasks are called the same way")]
+    async fn send_learner_hellos(&self) {
+        let learners = self.cluster.other_learners();
+        if !learners.is_empty() {
+            let cluster = Arc::clone(&self.cluster);
+            tokio::spawn(async move { cluster.tasks.run(cluster.greet(learners)).await });
         }
     }
 
@@ -115,9 +124,7 @@ impl BackgroundTasks {
     }
 
     async fn probe(&self) {
-        if self.freshness.age().is_none_or(|age| age >= PROBE_INTERVAL)
-            && self.backend.probe(PROBE_TIMEOUT).await.is_err()
-        {
+        if self.freshness.age().is_none_or(|age| age >= PROBE_INTERVAL) && self.backend.probe().await.is_err() {
             self.freshness.record_timeout();
         }
     }

@@ -91,7 +91,7 @@ impl Cluster {
             self.freshness.age().unwrap_or_else(|| self.env.boot_time().saturating_sub(self.health_reports.started_at));
         MemberReport {
             age: Duration::ZERO,
-            has_quorum: age <= SILENCE_TIMEOUT,
+            has_quorum: age <= self.channels.timeouts.local().cut_off,
             leader: metrics.current_leader,
             disk: self.disk_monitor.usage().space,
             clock_offset_ms: self.clock_offsets.skew_ms(self.node, &self.voters()).unwrap_or_default(),

@@ -10,13 +10,12 @@ use super::peer_status::PeerHello;
 use super::reachability::CallOutcome;
 use crate::convert::log_id_to_proto;
 use crate::fatal_error::FatalError;
+use crate::net::Timeouts;
 use crate::proto;
+use crate::types::PeerNode;
 
 /// The log target of released versions, which operators' log filters may name.
 const LOG_TARGET: &str = "raft_store::cluster::peers";
-
-/// How long to wait for a peer's response.
-const HELLO_TIMEOUT: Duration = Duration::from_millis(800);
 
 impl Cluster {
     /// Returns whether a member was heard from recently. Always true for this node.
@@ -51,8 +50,35 @@ impl Cluster {
         }
     }
 
-    /// Sends a hello to all other members concurrently.
+    /// Sends a hello to all other members. It waits no longer for a learner than for a voter, so that a read replica
+    /// that is down delays a membership change no more than a voter would.
     pub(crate) async fn broadcast_hello(&self) {
+        self.exchange_hellos(self.members(), |_| Timeouts::VOTER.call).await;
+    }
+
+    /// Sends a hello to the other voters.
+    pub(crate) async fn greet_voters(&self) {
+        let voters = self.voters();
+        let mut members = self.members();
+        members.retain(|(id, _)| voters.contains(id));
+        self.greet(members).await;
+    }
+
+    /// Returns the other members that have no vote.
+    pub(crate) fn other_learners(&self) -> Vec<(u64, PeerNode)> {
+        let voters = self.voters();
+        let mut members = self.members();
+        members.retain(|(id, _)| *id != self.node && !voters.contains(id));
+        members
+    }
+
+    /// Sends a hello to these members, each with the timeout of its link.
+    pub(crate) async fn greet(&self, members: Vec<(u64, PeerNode)>) {
+        self.exchange_hellos(members, |id| self.channels.timeouts.for_peer(id).call).await;
+    }
+
+    /// Sends a hello to these members concurrently, except to this node.
+    async fn exchange_hellos(&self, members: Vec<(u64, PeerNode)>, timeout_for: impl Fn(u64) -> Duration) {
         let last = self.last_stored_log_id();
         let request = proto::HelloRequest {
             cluster_id: self.id_text.clone(),
@@ -65,13 +91,14 @@ impl Cluster {
             address: self.own_address().map(ToString::to_string).unwrap_or_default(),
             reports: self.outgoing_reports(),
         };
-        let others = self.members().into_iter().filter(|(id, _)| *id != self.node);
+        let others = members.into_iter().filter(|(id, _)| *id != self.node);
         let calls = others.map(|(id, peer)| {
             let mut client = self.client(id, &peer.address);
             let request = request.clone();
+            let timeout = timeout_for(id);
             async move {
                 let sent = self.env.boot_time();
-                let response = tokio::time::timeout(HELLO_TIMEOUT, client.hello(request)).await;
+                let response = tokio::time::timeout(timeout, client.hello(request)).await;
                 // Any response from the peer counts, even an error status. A transport error does not.
                 let responded = response
                     .as_ref()

@@ -8,7 +8,7 @@ use raft_store_core::NodeId;
 use super::Cluster;
 use crate::proto;
 
-/// How long to wait for a response.
+/// How long to wait for a response, unless the link to the member has a longer timeout.
 const QUERY_TIMEOUT: Duration = Duration::from_secs(1);
 /// Maximum size of a query.
 const MAX_QUERY_BYTES: usize = 1024;
@@ -29,10 +29,11 @@ impl Cluster {
         let calls = others.map(|(id, peer)| {
             let mut client = self.client(id, &peer.address);
             let request = proto::QueryRequest { query: query.to_owned() };
+            let timeout = QUERY_TIMEOUT.max(self.channels.timeouts.for_peer(id).call);
             async move {
                 // A member that is down or runs an older version gives no response.
                 let response =
-                    tokio::time::timeout(QUERY_TIMEOUT, client.ask(request)).await.ok()?.ok()?.into_inner().response;
+                    tokio::time::timeout(timeout, client.ask(request)).await.ok()?.ok()?.into_inner().response;
                 (!response.is_empty() && response.len() <= MAX_RESPONSE_BYTES).then_some((NodeId(id), response))
             }
         });

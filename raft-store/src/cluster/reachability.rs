@@ -16,8 +16,6 @@ use crate::convert::{vote_from_proto, vote_to_proto};
 use crate::proto;
 use crate::types::Vote;
 
-/// How long to wait for a member to report the leader.
-const LEADER_QUERY_TIMEOUT: Duration = Duration::from_millis(800);
 /// How long a follower's complaint stays valid.
 const UNREACHABLE_REPORT_TTL: Duration = Duration::from_secs(1);
 
@@ -123,7 +121,8 @@ impl Cluster {
         let empty_vote = Vote::new(0, self.node);
         let request = proto::VoteRequest { vote: Some(vote_to_proto(&empty_vote)), ..proto::VoteRequest::default() };
         let mut client = self.client(member, &peer.address);
-        let Ok(Ok(response)) = tokio::time::timeout(LEADER_QUERY_TIMEOUT, client.pre_vote(request)).await else {
+        let timeout = self.channels.timeouts.for_peer(member).call;
+        let Ok(Ok(response)) = tokio::time::timeout(timeout, client.pre_vote(request)).await else {
             return;
         };
         let Ok(vote) = vote_from_proto(response.into_inner().vote) else { return };

@@ -19,8 +19,6 @@ use crate::trust::{CaPin, ClusterCa, ClusterKey, RecoveryBundle, cluster_record,
 
 /// Time limit for a read of the state and for a step.
 const STEP_TIMEOUT: Duration = Duration::from_secs(2);
-/// How long to wait for a peer's response when requesting the new cluster key.
-const KEY_FETCH_TIMEOUT: Duration = Duration::from_millis(800);
 
 /// How long a new cluster key is kept although the state shows no rotation. This exceeds the time that the transaction
 /// starting a rotation can take. If the key were deleted, no node would have it when the rotation starts.
@@ -210,7 +208,8 @@ impl Cluster {
         for (id, peer) in members {
             let mut client = self.client(id, &peer.address);
             let request = proto::ClusterKeyRequest { id: row.cluster_key_id.clone() };
-            let response = tokio::time::timeout(KEY_FETCH_TIMEOUT, client.cluster_key(request)).await;
+            let timeout = self.channels.timeouts.for_peer(id).call;
+            let response = tokio::time::timeout(timeout, client.cluster_key(request)).await;
             if let Ok(Ok(response)) = response {
                 let bytes = Zeroizing::new(response.into_inner().key);
                 return ClusterKey::from_bytes(&bytes);

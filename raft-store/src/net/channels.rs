@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 use tokio::runtime::Handle;
 use tonic::transport::{Channel, Endpoint, Uri};
 
-use super::MAX_MESSAGE_BYTES;
+use super::{MAX_MESSAGE_BYTES, TimeoutSelector};
 use crate::dial::PeerDialer;
 use crate::proto::peer_client::PeerClient;
 
@@ -24,8 +24,6 @@ pub(crate) enum ChannelPurpose {
     Calls,
 }
 
-/// The timeout for establishing a connection. It is shorter than an election.
-const CONNECT_TIMEOUT: Duration = Duration::from_millis(400);
 /// Pings detect an unresponsive peer, whose streams would otherwise hang.
 pub(super) const PING_INTERVAL: Duration = Duration::from_millis(500);
 const PING_TIMEOUT: Duration = Duration::from_secs(1);
@@ -54,6 +52,7 @@ impl AddressBook {
 
 /// The open channels to the peers.
 pub(crate) struct PeerChannels {
+    pub(crate) timeouts: TimeoutSelector,
     dialer: Arc<dyn PeerDialer>,
     /// Connections run on the peer runtime, regardless of which task requests them.
     runtime: Handle,
@@ -65,7 +64,8 @@ impl PeerChannels {
     /// Creates the channels. `hints` holds addresses to try in addition to those that the cluster knows.
     pub(crate) fn new(dialer: Arc<dyn PeerDialer>, hints: BTreeMap<u64, String>) -> Self {
         let addresses = Arc::new(AddressBook { hints: Mutex::new(hints), ..AddressBook::default() });
-        Self { dialer, runtime: Handle::current(), addresses, open_channels: Mutex::default() }
+        let timeouts = TimeoutSelector::default();
+        Self { timeouts, dialer, runtime: Handle::current(), addresses, open_channels: Mutex::default() }
     }
 
     /// Returns a client for the peer at `address`, which connects on first use. If the address changes, an open
@@ -93,6 +93,7 @@ impl PeerChannels {
         let _runtime_guard = self.runtime.enter();
         let dialer = Arc::clone(&self.dialer);
         let addresses = Arc::clone(&self.addresses);
+        let timeouts = self.timeouts.clone();
         let attempts = AtomicUsize::new(0);
         let ping_timeout = if purpose == ChannelPurpose::Snapshot { SNAPSHOT_PING_TIMEOUT } else { PING_TIMEOUT };
         // The host name is not used: the peer is authenticated by its certificate.
@@ -105,8 +106,9 @@ impl PeerChannels {
         endpoint.connect_with_connector_lazy(tower::service_fn(move |_: Uri| {
             let dialer = Arc::clone(&dialer);
             let address = addresses.address_for_attempt(node, attempts.fetch_add(1, Ordering::Relaxed));
+            let timeout = timeouts.for_peer(node).connect;
             async move {
-                let dialled = tokio::time::timeout(CONNECT_TIMEOUT, dialer.dial(node, &address)).await;
+                let dialled = tokio::time::timeout(timeout, dialer.dial(node, &address)).await;
                 dialled.map_err(|_| std::io::Error::from(std::io::ErrorKind::TimedOut))?.map(TokioIo::new)
             }
         }))
@@ -114,8 +116,8 @@ impl PeerChannels {
 
     /// Returns whether a member is reachable at an address. If it is, the address is also used for later connections.
     pub(crate) async fn probe_address(&self, node: u64, address: &str) -> bool {
-        let is_reachable =
-            matches!(tokio::time::timeout(CONNECT_TIMEOUT, self.dialer.dial(node, address)).await, Ok(Ok(_)));
+        let timeout = self.timeouts.for_peer(node).connect;
+        let is_reachable = matches!(tokio::time::timeout(timeout, self.dialer.dial(node, address)).await, Ok(Ok(_)));
         if is_reachable {
             self.addresses.hints.lock().insert(node, address.to_owned());
         }

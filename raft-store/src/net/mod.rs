@@ -17,6 +17,7 @@ mod rejected_peers;
 mod response_dedup;
 mod server;
 mod snapshots;
+mod timeouts;
 mod tls;
 mod trust_checked_stream;
 
@@ -32,6 +33,7 @@ pub(crate) use listener::serve_plain;
 pub(crate) use listener::serve_tls;
 pub(crate) use rejected_peers::RejectedPeerCounter;
 pub(crate) use server::PeerService;
+pub(crate) use timeouts::{TimeoutSelector, Timeouts, is_learner};
 pub(crate) use tls::TlsDialer;
 
 /// Maximum size of a message, in bytes. It fits an append from release 0.3 (2 MiB), a proposal (1 MiB) and a snapshot

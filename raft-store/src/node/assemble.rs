@@ -253,6 +253,7 @@ impl NodeBuilder {
             .await
             .map_err(|error| classify_start_failure(&database, &error))?;
         replication.set_raft(&raft);
+        channels.timeouts.set_raft(&raft);
 
         let clock_offsets = Arc::new(ClockOffsets::new(self.env.clone()));
         let freshness = Arc::new(FreshnessTracker::new(self.env.clone()));

@@ -22,13 +22,9 @@ use crate::clock::ClockSample;
 use crate::env::SharedEnv;
 use crate::machine::SharedState;
 use crate::metrics::StoreMetrics;
+use crate::net::Timeouts;
 use crate::proto::RejectionKind;
 
-/// How long a linearizable read waits for a quorum. A new leader is elected within 1.5 s, so a leader change only
-/// delays a read; without a quorum, the read fails within two seconds.
-const LINEARIZABLE_READ_TIMEOUT: Duration = Duration::from_millis(1_900);
-/// How long an issuing read waits for a quorum before it falls back on the grace period, if there is one.
-const ISSUING_READ_TIMEOUT: Duration = Duration::from_millis(300);
 /// The `Retry-After` value for a request that had no effect.
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 /// The first backoff after a conflict. It is doubled for each retry, with jitter.
@@ -166,7 +162,7 @@ impl ReplicatedBackend {
                         return Ok(StoreResponse { value: (), revision, age: Duration::ZERO });
                     }
                     _ => {
-                        let index = self.confirm_read_index(LINEARIZABLE_READ_TIMEOUT.min(remaining)).await?;
+                        let index = self.confirm_linearizable(remaining).await?;
                         // A result also depends on the time: a record has expired only if the leader's clock agrees.
                         if revision >= index && !self.shared.clock.was_corrected_since(clock_sample) {
                             return Ok(StoreResponse { value: (), revision, age: Duration::ZERO });
@@ -247,6 +243,15 @@ impl ReplicatedBackend {
         Ok(())
     }
 
+    fn timeouts(&self) -> Timeouts {
+        self.read_index.timeouts.local()
+    }
+
+    /// Waits for a quorum as long as a linearizable read does, but no longer than `limit`.
+    async fn confirm_linearizable(&self, limit: Duration) -> Result<Revision, StoreError> {
+        self.confirm_read_index(self.timeouts().linearizable_read.min(limit)).await
+    }
+
     async fn confirm_read_index(&self, timeout: Duration) -> Result<Revision, StoreError> {
         let started = Instant::now();
         let confirmed = self.read_index.confirm(timeout).await;
@@ -254,7 +259,7 @@ impl ReplicatedBackend {
         confirmed.map_err(|reason| {
             if reason == ReadIndexError::QueueFull {
                 self.metrics.record_rejection("reads");
-            } else if timeout >= ISSUING_READ_TIMEOUT {
+            } else if timeout >= self.timeouts().issuing_read {
                 // A short deadline shows nothing about the quorum, so only a full wait marks this replica as cut off.
                 self.freshness.record_timeout();
             }
@@ -292,7 +297,7 @@ impl ReplicatedBackend {
                 // come from such a view.
                 if self.shared.applied_index() < min_revision && self.read_local(&mut |_| Ok(()), min_revision).is_err()
                 {
-                    let index = self.confirm_read_index(LINEARIZABLE_READ_TIMEOUT.min(cx.timeout)).await?;
+                    let index = self.confirm_linearizable(cx.timeout).await?;
                     if index < min_revision {
                         // The revision is in the future, and the read must not wait until something is written.
                         return Err(UNAVAILABLE);
@@ -307,16 +312,37 @@ impl ReplicatedBackend {
             }
             Freshness::Linearizable if Mutant::ViewBeforeWait.is_active() => {
                 let revision = self.read_local(f, Revision(0))?;
-                self.confirm_read_index(LINEARIZABLE_READ_TIMEOUT.min(cx.timeout)).await?;
+                self.confirm_linearizable(cx.timeout).await?;
                 Ok(StoreResponse { value: (), revision, age: Duration::ZERO })
             }
             Freshness::Linearizable => {
-                let index = self.confirm_read_index(LINEARIZABLE_READ_TIMEOUT.min(cx.timeout)).await?;
+                let index = self.confirm_linearizable(cx.timeout).await?;
                 let revision = self.read_local(f, index)?;
                 Ok(StoreResponse { value: (), revision, age: Duration::ZERO })
             }
             Freshness::Issuing { grace } => self.read_issuing(cx, grace, f).await,
+            Freshness::Bounded { max_age } => self.read_bounded(cx, max_age, f).await,
         }
+    }
+
+    /// Reads with bounded staleness (docs/internals/store.md, rule 26).
+    async fn read_bounded(
+        &self,
+        cx: &StoreRequest,
+        max_age: Duration,
+        f: &mut ViewFn<'_>,
+    ) -> Result<StoreResponse<()>, StoreError> {
+        if let Some(confirmed) = self.freshness.confirmed_within(max_age) {
+            let revision = self.read_local(f, Revision(0))?;
+            // The evaluation may have been paused, and the view does not include what was confirmed in the meantime.
+            if let Some(age) = self.freshness.age_within(confirmed, max_age) {
+                // An age of zero would mean that the read was linearizable.
+                return Ok(StoreResponse { value: (), revision, age: age.max(Duration::from_nanos(1)) });
+            }
+        }
+        let index = self.confirm_linearizable(cx.timeout).await?;
+        let revision = self.read_local(f, index)?;
+        Ok(StoreResponse { value: (), revision, age: Duration::ZERO })
     }
 
     async fn read_issuing(
@@ -325,22 +351,20 @@ impl ReplicatedBackend {
         grace: Duration,
         f: &mut ViewFn<'_>,
     ) -> Result<StoreResponse<()>, StoreError> {
-        let within_grace = || self.freshness.age_within(grace);
-        let skip_confirmation = self.freshness.is_cut_off() && within_grace().is_some();
-        if !skip_confirmation && let Ok(index) = self.confirm_read_index(ISSUING_READ_TIMEOUT.min(cx.timeout)).await {
+        let Timeouts { issuing_read, linearizable_read, .. } = self.timeouts();
+        let skip_confirmation = self.freshness.is_cut_off() && self.freshness.confirmed_within(grace).is_some();
+        if !skip_confirmation && let Ok(index) = self.confirm_read_index(issuing_read.min(cx.timeout)).await {
             let revision = self.read_local(f, index)?;
             return Ok(StoreResponse { value: (), revision, age: Duration::ZERO });
         }
-        if within_grace().is_none() {
-            let index = self
-                .confirm_read_index(LINEARIZABLE_READ_TIMEOUT.saturating_sub(ISSUING_READ_TIMEOUT).min(cx.timeout))
-                .await?;
+        let Some(confirmed) = self.freshness.confirmed_within(grace) else {
+            let index = self.confirm_read_index(linearizable_read.saturating_sub(issuing_read).min(cx.timeout)).await?;
             let revision = self.read_local(f, index)?;
             return Ok(StoreResponse { value: (), revision, age: Duration::ZERO });
-        }
+        };
         let revision = self.read_local(f, Revision(0))?;
         // A pause during the evaluation may have used up the grace period.
-        let age = within_grace().ok_or(UNAVAILABLE)?;
+        let age = self.freshness.age_within(confirmed, grace).ok_or(UNAVAILABLE)?;
         self.metrics.record_grace_read();
         Ok(StoreResponse { value: (), revision, age })
     }
@@ -378,8 +402,8 @@ impl Backend for ReplicatedBackend {
 impl ReplicatedBackend {
     /// Sends a `ReadIndex` to update this replica's freshness. A rejection because too many reads are waiting does not
     /// indicate a lost quorum.
-    pub(crate) async fn probe(&self, timeout: Duration) -> Result<(), ReadIndexError> {
-        match self.read_index.confirm(timeout).await {
+    pub(crate) async fn probe(&self) -> Result<(), ReadIndexError> {
+        match self.read_index.confirm(self.timeouts().probe).await {
             Err(ReadIndexError::QueueFull) | Ok(_) => Ok(()),
             failed => failed.map(drop),
         }

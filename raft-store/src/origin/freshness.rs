@@ -1,4 +1,4 @@
-//! Tracks how stale this replica may be (docs/internals/store.md, rule 14).
+//! Tracks how stale this replica may be (docs/internals/store.md, rules 14 and 26).
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -85,19 +85,30 @@ impl FreshnessTracker {
         self.removed.load(Ordering::Relaxed)
     }
 
-    /// Returns the age if it is within the grace period. A grace period of zero covers nothing, not even a state
+    /// Returns the send time of the last successful `ReadIndex`, if that is at most `limit` ago. A view that is opened
+    /// after this call includes its index.
+    pub(crate) fn confirmed_within(&self, limit: Duration) -> Option<SendTime> {
+        let confirmed = SendTime((*self.last_success.lock())?);
+        self.age_within(confirmed, limit).map(|_| confirmed)
+    }
+
+    /// Returns the age of a confirmation if it is within the limit. A limit of zero covers nothing, not even a state
     /// confirmed at this instant.
-    pub(crate) fn age_within(&self, grace: Duration) -> Option<Duration> {
-        self.age().filter(|age| !grace.is_zero() && *age <= grace)
+    pub(crate) fn age_within(&self, confirmed: SendTime, limit: Duration) -> Option<Duration> {
+        self.age_of(confirmed.0).filter(|age| !limit.is_zero() && *age <= limit)
     }
 
     /// Returns the age by the boot clock or the wall clock, whichever is larger. Returns `None` before the first
     /// success after startup.
     pub(crate) fn age(&self) -> Option<Duration> {
+        let last = (*self.last_success.lock())?;
+        self.age_of(last)
+    }
+
+    fn age_of(&self, last: ClockReading) -> Option<Duration> {
         if self.is_removed() {
             return None;
         }
-        let last = (*self.last_success.lock())?;
         let boot = self.env.boot_time().saturating_sub(last.boot_time);
         let wall = u64::try_from(self.env.wall_ms().saturating_sub(last.wall_ms)).unwrap_or_default();
         Some(boot.max(Duration::from_millis(wall)))
@@ -106,17 +117,26 @@ impl FreshnessTracker {
 
 #[cfg(test)]
 mod tests {
+    use std::sync::Arc;
+    use std::sync::atomic::{AtomicI64, AtomicU64};
+
     use super::*;
 
-    /// An environment in which no time passes.
-    struct FrozenEnv;
+    const LIMIT: Duration = Duration::from_secs(10);
 
-    impl crate::env::Env for FrozenEnv {
+    /// Clocks that the test advances manually, in ms.
+    #[derive(Default)]
+    struct ManualClocks {
+        wall: AtomicI64,
+        boot: AtomicU64,
+    }
+
+    impl crate::env::Env for ManualClocks {
         fn wall_ms(&self) -> i64 {
-            1_700_000_000_000
+            self.wall.load(Ordering::Relaxed)
         }
         fn boot_time(&self) -> Duration {
-            Duration::from_secs(60)
+            Duration::from_millis(self.boot.load(Ordering::Relaxed))
         }
         fn fill_random(&self, buffer: &mut [u8]) {
             buffer.fill(1);
@@ -126,16 +146,42 @@ mod tests {
         }
     }
 
+    fn tracker() -> (FreshnessTracker, Arc<ManualClocks>) {
+        let clocks = Arc::new(ManualClocks::default());
+        (FreshnessTracker::new(SharedEnv(Arc::clone(&clocks) as _)), clocks)
+    }
+
     #[test]
     fn zero_grace_period_never_applies_even_right_after_a_success() {
-        let freshness = FreshnessTracker::new(SharedEnv(std::sync::Arc::new(FrozenEnv)));
-        assert_eq!(
-            freshness.age_within(Duration::from_secs(10)),
-            None,
+        let (freshness, _) = tracker();
+        assert!(
+            freshness.confirmed_within(LIMIT).is_none(),
             "a restarted node has no freshness until its first confirmed read"
         );
         freshness.record_success(freshness.start_request());
-        assert_eq!(freshness.age_within(Duration::from_millis(1)), Some(Duration::ZERO));
-        assert_eq!(freshness.age_within(Duration::ZERO), None);
+        assert!(freshness.confirmed_within(Duration::from_millis(1)).is_some());
+        assert!(freshness.confirmed_within(Duration::ZERO).is_none());
+    }
+
+    #[test]
+    fn later_confirmation_does_not_renew_an_open_view() {
+        let (freshness, clocks) = tracker();
+        freshness.record_success(freshness.start_request());
+        let before_view = freshness.confirmed_within(LIMIT).unwrap();
+        clocks.boot.store(10_001, Ordering::Relaxed);
+        freshness.record_success(freshness.start_request());
+        assert_eq!(freshness.age(), Some(Duration::ZERO));
+        assert_eq!(freshness.age_within(before_view, LIMIT), None);
+    }
+
+    #[test]
+    fn age_counts_from_the_sending_by_the_faster_clock() {
+        let (freshness, clocks) = tracker();
+        let sent = freshness.start_request();
+        clocks.boot.store(300, Ordering::Relaxed);
+        freshness.record_success(sent);
+        assert_eq!(freshness.age(), Some(Duration::from_millis(300)));
+        clocks.wall.store(10_001, Ordering::Relaxed);
+        assert!(freshness.confirmed_within(LIMIT).is_none());
     }
 }

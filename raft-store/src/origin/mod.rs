@@ -13,6 +13,7 @@ mod disk_admission;
 mod forward;
 mod freshness;
 mod internal_store;
+mod leader_change;
 mod leader_reads;
 mod leader_time;
 mod proposer;

@@ -14,16 +14,14 @@ use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot};
 
 use super::freshness::{FreshnessTracker, SendTime};
+use super::leader_change::wait_for_new_leader;
 use super::leader_reads::LeaderReads;
 use super::leader_time::LeaderClock;
 use crate::machine::Raft;
 use crate::machine::SharedState;
 use crate::metrics::StoreMetrics;
-use crate::net::{CallStream, ChannelPurpose, PeerChannels};
+use crate::net::{CallStream, ChannelPurpose, PeerChannels, TimeoutSelector};
 use crate::proto;
-
-/// How long a follower waits for the leader's response.
-const CALL_TIMEOUT: Duration = Duration::from_millis(450);
 
 /// The reason a read was not confirmed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,6 +45,7 @@ pub(crate) struct ReadIndexClient {
     shared: Arc<SharedState>,
     freshness: Arc<FreshnessTracker>,
     clock: LeaderClock,
+    pub(super) timeouts: TimeoutSelector,
 }
 
 impl ReadIndexClient {
@@ -62,6 +61,7 @@ impl ReadIndexClient {
     ) -> Self {
         let (requests, receiver) = mpsc::channel(MAX_WAITING_READS);
         let time = leader_reads.clock.clone();
+        let timeouts = channels.timeouts.clone();
         let task = ReadIndexTask {
             stream: Mutex::default(),
             raft: raft.clone(),
@@ -78,7 +78,7 @@ impl ReadIndexClient {
             async move { task.fetch_index().await }
         };
         tokio::spawn(batch_requests(Arc::clone(&freshness), receiver, fetch));
-        Self { requests, raft, node, shared, freshness, clock: time }
+        Self { requests, raft, node, shared, freshness, clock: time, timeouts }
     }
 
     /// Returns the applied index if this node is the only member, in which case no confirmation is needed.
@@ -214,13 +214,20 @@ impl ReadIndexTask {
             return Err(NoResponse);
         };
         let sample = self.shared.clock.sample();
-        match tokio::time::timeout(CALL_TIMEOUT, self.call_leader(leader, &peer.address)).await {
-            Ok(Ok(response)) => {
+        let timeout = self.channels.timeouts.local().read_index;
+        let response = tokio::select! {
+            biased;
+            response = tokio::time::timeout(timeout, self.call_leader(leader, &peer.address)) => response.ok(),
+            // A learner's timeout is longer than an election, and the waiting reads can ask the new leader.
+            () = wait_for_new_leader(&self.raft, leader) => None,
+        };
+        match response {
+            Some(Ok(response)) => {
                 self.shared.clock.sync_to_leader(Timestamp(response.clock_ms), sample);
                 return Ok(response.index);
             }
             // A transport error rather than a response from the leader: its process is gone.
-            Ok(Err(status)) if status.code() == tonic::Code::Unavailable && status.source().is_some() => {
+            Some(Err(status)) if status.code() == tonic::Code::Unavailable && status.source().is_some() => {
                 self.freshness.record_leader_gone();
             }
             _ => {}

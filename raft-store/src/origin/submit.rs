@@ -12,10 +12,10 @@ use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
 use super::forward::{EncodedAttempt, ProposalForwarder, ProposalSender, RejectionReceiver};
+use super::leader_change::wait_for_new_leader;
 use super::proposer::ProposalRejection;
 use crate::machine::{Raft, SharedState};
 use crate::proto::RejectionKind;
-use crate::types::Vote;
 
 /// An attempt without an outcome is resent after this interval, because a stream may have broken unnoticed.
 const RESEND_INTERVAL: Duration = Duration::from_secs(1);
@@ -141,26 +141,11 @@ impl<S: ProposalSender> AttemptSubmitter<S> {
         }
     }
 
-    /// Completes when another node becomes the leader. It watches the vote, because a follower's metrics change with
-    /// every append and heartbeat.
-    async fn wait_for_new_leader(&self, leader: u64) {
-        let mut votes = self.raft.watch_vote_progress();
-        // Until the vote for `leader` is synced, this is still the vote for its predecessor.
-        let synced_vote = votes.get();
-        if self.raft.server_metrics().borrow_watched().current_leader.is_some_and(|current| current != leader) {
-            return;
-        }
-        let is_successor = |vote: Vote| Some(vote) != synced_vote && vote.committed && vote.leader_id.node_id != leader;
-        if votes.wait_until(|vote| vote.is_some_and(is_successor)).await.is_err() {
-            std::future::pending::<()>().await;
-        }
-    }
-
     async fn wait_for_send_status(&self, rejection_receiver: RejectionReceiver, leader: u64) -> SendStatus {
         tokio::select! {
             biased;
             rejection = rejection_receiver => rejection.map_or(SendStatus::StreamLost, SendStatus::Rejected),
-            () = self.wait_for_new_leader(leader) => SendStatus::LeaderChanged,
+            () = wait_for_new_leader(&self.raft, leader) => SendStatus::LeaderChanged,
             () = tokio::time::sleep(RESEND_INTERVAL) => SendStatus::TimedOut,
         }
     }

@@ -15,6 +15,7 @@ mod agreement;
 mod backup;
 mod certificates;
 mod compaction;
+mod distant_replica;
 mod fixture;
 mod mass_expiry;
 mod members;

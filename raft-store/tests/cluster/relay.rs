@@ -16,6 +16,8 @@ use crate::fixture::{TestMember, start_cluster};
 #[derive(Clone, Copy, Debug, Default)]
 struct LinkConditions {
     delay: Duration,
+    /// How long a new connection carries nothing.
+    handshake: Duration,
     /// How long one byte occupies a connection.
     time_per_byte: Duration,
     closed: bool,
@@ -43,6 +45,12 @@ impl Relay {
         self.conditions.send_modify(|conditions| conditions.delay = delay);
     }
 
+    /// Gives the link this round-trip time from now on, including the TCP handshake of new connections.
+    pub(crate) fn set_round_trip(&self, round_trip: Duration) {
+        self.set_delay(round_trip / 2);
+        self.conditions.send_modify(|conditions| conditions.handshake = round_trip);
+    }
+
     /// Limits each connection to this many bytes per second from now on.
     pub(crate) fn limit_bandwidth(&self, rate: u32) {
         self.conditions.send_modify(|conditions| conditions.time_per_byte = Duration::from_secs(1) / rate);
@@ -60,7 +68,11 @@ async fn serve(listener: TcpListener, target: SocketAddr, conditions: watch::Rec
         if conditions.borrow().closed {
             continue;
         }
+        let handshake = conditions.borrow().handshake;
         tokio::spawn(async move {
+            if !handshake.is_zero() {
+                tokio::time::sleep(handshake).await;
+            }
             let Ok(upstream) = TcpStream::connect(target).await else { return };
             stream.set_nodelay(true).unwrap();
             upstream.set_nodelay(true).unwrap();

@@ -15,7 +15,7 @@ use woad_tests::{
 
 use crate::monitor::RaftMonitor;
 use crate::testbed::disk::LoopDisk;
-use crate::testbed::{HARNESS_IP, Testbed};
+use crate::testbed::{HARNESS_IP, Testbed, distant_link};
 use crate::traffic::{NodeEndpoints, Participants, SCOPE};
 
 /// A client gives up on a request after this time, and its outcome is then unknown.
@@ -39,20 +39,22 @@ pub(crate) enum ClusterSetup {
     Dedicated,
     /// Three nodes for one scenario only, started with the last release's binary.
     LastRelease,
+    /// Three voters and a distant read replica, behind proxies and for one scenario only.
+    DistantReplica,
 }
 
 impl ClusterSetup {
     const fn node_counts(self) -> (usize, usize) {
         match self {
             Self::ThreeNodes | Self::Proxied | Self::Dedicated | Self::LastRelease => (3, 3),
-            Self::WithSpareNode => (3, 4),
+            Self::WithSpareNode | Self::DistantReplica => (3, 4),
             Self::FiveNodes => (5, 5),
         }
     }
 
     /// Returns whether the cluster serves only one scenario.
     pub(crate) const fn is_used_once(self) -> bool {
-        matches!(self, Self::Dedicated | Self::LastRelease)
+        matches!(self, Self::Dedicated | Self::LastRelease | Self::DistantReplica)
     }
 }
 
@@ -107,7 +109,8 @@ impl ClusterFixture {
             site.node_settings = format!("debug_snapshot_bytes = {SNAPSHOT_BYTES}");
             site.binary = (setup == ClusterSetup::LastRelease).then(released_binary).flatten();
         }
-        let proxies = if setup == ClusterSetup::Proxied { start_proxies(&mut sites).await? } else { Vec::new() };
+        let is_proxied = matches!(setup, ClusterSetup::Proxied | ClusterSetup::DistantReplica);
+        let proxies = if is_proxied { start_proxies(&mut sites).await? } else { Vec::new() };
         let mut cluster = Cluster::start_from_specs(sites, running, testbed.dir()).await?;
         cluster.hide_info_logs();
         let realm = cluster.create_realm(0, json!({})).await?;
@@ -137,6 +140,10 @@ impl ClusterFixture {
         let user_names =
             users.iter().map(|(user, _)| user).chain([&mfa_account]).map(|account| account.user_name.clone()).collect();
         let mfa_user = crate::traffic::enrol_authenticator_app(&mut browser).await?.map(|app| (mfa_account, app));
+        if setup == ClusterSetup::DistantReplica {
+            distant_link::connect(&proxies);
+            cluster.join_as_read_replica(distant_link::REPLICA).await?;
+        }
         let monitor = RaftMonitor::start(&cluster.nodes);
         Ok(Self {
             cluster,

@@ -13,6 +13,9 @@ pub(crate) const LINEARIZABILITY: &str = "linearizability";
 /// Once a revocation is acknowledged, no replica reports the token as active.
 pub(crate) const REVOCATION_FINAL: &str = "revocation-final";
 
+/// A client with a maximum staleness is answered without the leader, and never from older state than that.
+pub(crate) const BOUNDED_STALENESS: &str = "bounded-staleness";
+
 /// Once a suspension is acknowledged, every replica rejects the user's tokens until the user is resumed.
 pub(crate) const SUSPENSION_ENFORCED: &str = "suspension-enforced";
 

@@ -188,6 +188,7 @@ impl ClientPool {
         let freshness = match rng.random_range(0..10) {
             0..6 => Freshness::Linearizable,
             6..8 => Freshness::AtLeast(Revision(self.clients[index].highest_revision)),
+            8 => Freshness::Bounded { max_age: Duration::from_secs(1) },
             _ => Freshness::Local,
         };
         Operation::Read(read, freshness)

@@ -160,6 +160,12 @@ impl Oracle {
             Operation::Write(_) | Operation::Read(_, Freshness::Linearizable) => min_revision,
             Operation::Read(_, Freshness::AtLeast(revision)) => revision.0,
             Operation::Read(_, Freshness::Local) => 0,
+            Operation::Read(_, Freshness::Bounded { max_age }) => {
+                if age > max_age {
+                    return Err(format!("{call:?} was served from a view of age {age:?}"));
+                }
+                if age.is_zero() { min_revision } else { 0 }
+            }
             Operation::Read(_, Freshness::Issuing { grace }) => {
                 if age > grace {
                     return Err(format!("{call:?} was served from a view of age {age:?}"));

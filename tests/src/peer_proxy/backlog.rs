@@ -19,6 +19,8 @@ pub(super) struct CallerFaults {
     /// The time between two frames of a backlog; `None` while it is held.
     pub(super) drain_gap: Option<Duration>,
     pub(super) drops_requests: bool,
+    /// The round-trip time to the caller, in addition to any delay of the whole proxy.
+    pub(super) round_trip: Duration,
 }
 
 impl CallerFaults {

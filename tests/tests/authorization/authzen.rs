@@ -229,3 +229,37 @@ async fn invalid_item_is_denied_without_failing_its_batch() -> Result<()> {
     endpoint.send(request.header("content-type", "text/plain").body(batch.to_string())).await?.expect_status(400)?;
     fixture.cluster.finish().await
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn client_with_a_maximum_staleness_gets_decisions_on_known_users_without_a_quorum() -> Result<()> {
+    let (fixture, token) = setup_todo_list(3).await?;
+    let user = fixture.create_user("ada").await?;
+    fixture.assert_woadctl_fails("client update main todo --max-staleness 6m", "at most 300 seconds")?;
+    fixture.woadctl("client update main todo --max-staleness 5m")?;
+    let post = async |path: &str, body: &Value| post_authzen(&fixture, 0, &token, path, body).await;
+    let any_todo = json!({ "type": "todo", "id": "1" });
+    let permitted = evaluation_request(&user, "can_read_todos", &any_todo);
+    let denied = evaluation_request(&user, "can_create_todo", &any_todo);
+    let mut unknown_user = permitted.clone();
+    unknown_user["subject"]["id"] = json!("created-elsewhere");
+    // With this request the node learns of the setting.
+    post("evaluation", &permitted).await?.expect_status(200)?;
+
+    for node in &fixture.cluster.nodes[1..] {
+        node.pause()?;
+    }
+    let responses = tokio::join!(
+        post("evaluation", &permitted),
+        post("evaluations", &denied),
+        post("evaluation", &unknown_user),
+        post("search/action", &permitted),
+    );
+    for node in &fixture.cluster.nodes[1..] {
+        node.resume()?;
+    }
+    ensure!(responses.0?.expect_status(200)?.json()?["decision"] == true);
+    ensure!(responses.1?.expect_status(200)?.json()?["decision"] == false);
+    responses.2?.expect_status(503)?;
+    responses.3?.expect_status(503)?;
+    fixture.cluster.finish().await
+}

@@ -13,6 +13,7 @@ mod cluster_verify;
 mod deleted_group;
 mod disabled_client;
 mod disk;
+mod distant_replica;
 mod durability;
 mod fixture;
 mod late_learner;

@@ -46,12 +46,7 @@ async fn read_replica_serves_all_requests_and_does_not_count_towards_quorum_unti
     const READ_REPLICA: usize = 3;
     let mut fixture =
         Fixture::with_setup(ClusterSetup { spare_nodes: 1, ..ClusterSetup::default() }, json!({})).await?;
-    let created =
-        fixture.node(0).admin.post("/v1/cluster/join-tokens", &json!({ "reader": true })).await?.expect_status(201)?;
-    let token = created.json()?["token"].as_str().context("no token")?.to_owned();
-    fixture.cluster.register_secret(token.split('.').nth(2).context("no secret")?);
-    fixture.cluster.node_mut(READ_REPLICA)?.start(Some(&token))?;
-    fixture.cluster.node_mut(READ_REPLICA)?.wait_until_ready().await?;
+    fixture.cluster.join_as_read_replica(READ_REPLICA).await?;
     let id = fixture.node(READ_REPLICA).status_number("node").await?;
     fixture.assert_writes_replicate(READ_REPLICA, 0, "by-the-reader").await?;
     fixture.assert_writes_replicate(0, READ_REPLICA, "read-by-the-reader").await?;

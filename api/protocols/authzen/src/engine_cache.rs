@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use parking_lot::RwLock;
 use raft_store_core::{AbortError, Freshness, Revision, StoreRequest, View};
@@ -61,26 +62,50 @@ impl EngineCache {
     }
 }
 
-/// Runs `read` with the policies in effect in the same view. Returns `None` if the client has no policies.
+/// Runs `read` with the policies in effect in the same view. Returns `None` if the client has no policies. The request
+/// must have been authenticated in a linearizable view.
 pub(crate) async fn with_engine<T: Send>(
     services: &Services,
     requester: &DecisionClient,
     request: &StoreRequest,
+    read: impl FnMut(&View<'_>, &PolicyEngine) -> Result<T, AbortError> + Send,
+) -> Result<Option<T>, Problem> {
+    with_engine_within(services, requester, request, None, read, |_| false).await
+}
+
+/// Like [`with_engine`], but `max_staleness` is set if the request was authenticated in older state. A linearizable
+/// view is then used if the state has become too old, if it has no policies, or if the result `needs_current_state`.
+pub(crate) async fn with_engine_within<T: Send>(
+    services: &Services,
+    requester: &DecisionClient,
+    request: &StoreRequest,
+    max_staleness: Option<Duration>,
     mut read: impl FnMut(&View<'_>, &PolicyEngine) -> Result<T, AbortError> + Send,
+    needs_current_state: fn(&T) -> bool,
 ) -> Result<Option<T>, Problem> {
     let engines = services.extension::<EngineCache>();
+    // Returns `None` if the policies must be compiled first.
+    let mut look_up = |view: &View<'_>| -> Result<Option<Option<T>>, AbortError> {
+        match requester.policy_revision(view)? {
+            None => Ok(Some(None)),
+            Some(revision) => engines.get(requester, revision).map(|engine| read(view, &engine).map(Some)).transpose(),
+        }
+    };
     for attempt in 0..MAX_ATTEMPTS {
         // Compilation may have used up the original request's deadline.
         let retry = (attempt != 0).then(|| StoreRequest::new(&*request.id));
-        let lookup = services.store.view(retry.as_ref().unwrap_or(request), Freshness::Local, |view| {
-            match requester.policy_revision(view)? {
-                None => Ok(Some(None)),
-                Some(revision) => {
-                    engines.get(requester, revision).map(|engine| read(view, &engine).map(Some)).transpose()
-                }
-            }
-        });
-        if let Some(result) = lookup.await?.value {
+        let request = retry.as_ref().unwrap_or(request);
+        let lookup = if let Some(hint) = max_staleness {
+            let look_up_with_limit = |view: &View<'_>| -> Result<_, AbortError> {
+                let lookup = look_up(view)?;
+                let must_confirm = lookup.as_ref().is_some_and(|found| found.as_ref().is_none_or(needs_current_state));
+                Ok((lookup, if must_confirm { Duration::ZERO } else { requester.load_max_staleness(view)? }))
+            };
+            Box::pin(services.view_with_staleness(request, hint, look_up_with_limit)).await?
+        } else {
+            services.store.view(request, Freshness::Local, &mut look_up).await?
+        };
+        if let Some(result) = lookup.value {
             return Ok(result);
         }
         // Compile in a separate task, so that the work is not lost if the caller disconnects.

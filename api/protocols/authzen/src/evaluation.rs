@@ -1,13 +1,19 @@
 //! `POST /access/v1/evaluation` and `/evaluations`.
 
+use std::cell::Cell;
+use std::time::Duration;
+
 use axum::response::Response;
+use raft_store_core::{AbortError, StoreRequest, View};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
-use woad_authorization::policy::{AccessDenial, DecisionClient, DenialReason, EvaluationRequest, PolicyResource};
+use woad_authorization::policy::{
+    AccessDenial, DecisionClient, DenialReason, EvaluationRequest, PolicyEngine, PolicyResource,
+};
 use woad_http::{Problem, Services};
 
-use crate::call::{AccessCall, bad_request};
-use crate::engine_cache::with_engine;
+use crate::call::{AccessCall, DecisionCall, bad_request};
+use crate::engine_cache::with_engine_within;
 use crate::request::{Action, PartialEvaluation, Subject};
 
 /// The maximum number of evaluations in one request. All are decided against the same state.
@@ -92,29 +98,40 @@ fn decide_each<E>(
 async fn evaluate_all(
     services: &Services,
     requester: &DecisionClient,
-    request: &raft_store_core::StoreRequest,
+    request: &StoreRequest,
+    max_staleness: Option<Duration>,
     contact: &str,
     evaluations: Vec<Result<Evaluation, Problem>>,
     semantic: EvaluationSemantic,
 ) -> Result<Vec<Value>, Problem> {
-    let decisions = with_engine(services, requester, request, |view, engine| {
-        decide_each(&evaluations, semantic, contact, |(user, evaluation)| match user {
-            Some(user) => Ok(requester.decide(view, engine, user, evaluation)?),
-            None => Ok(Err(DenialReason::UnknownSubject.into())),
-        })
-    });
+    let decide = |view: &View<'_>, engine: &PolicyEngine| -> Result<(Vec<Value>, bool), AbortError> {
+        let has_unknown_user = Cell::new(false);
+        let decisions = decide_each::<AbortError>(&evaluations, semantic, contact, |(user, evaluation)| {
+            let Some(user) = user else { return Ok(Err(DenialReason::UnknownSubject.into())) };
+            let outcome = requester.decide(view, engine, user, evaluation)?;
+            if outcome.as_ref().is_err_and(|denial| denial.reason == DenialReason::UnknownSubject) {
+                has_unknown_user.set(true);
+            }
+            Ok(outcome)
+        })?;
+        Ok((decisions, has_unknown_user.get()))
+    };
+    // A user who is missing from older state may have been created since.
+    let has_unknown_user = |decided: &(Vec<Value>, bool)| decided.1;
+    let decided = with_engine_within(services, requester, request, max_staleness, decide, has_unknown_user).await?;
     // Anyone may register a client, so a client without policies must learn nothing, not even which users exist.
     let deny_all = || decide_each(&evaluations, semantic, contact, |_| Ok(Err(DenialReason::NoPolicies.into())));
-    decisions.await?.map_or_else(deny_all, Ok)
+    decided.map_or_else(deny_all, |(decisions, _)| Ok(decisions))
 }
 
-pub(crate) async fn evaluate(services: Services, call: AccessCall<PartialEvaluation>) -> Response {
+pub(crate) async fn evaluate(services: Services, DecisionCall(call): DecisionCall<PartialEvaluation>) -> Response {
     let decision = async {
         let evaluations = vec![Ok(validate(call.body)?)];
         let decisions = evaluate_all(
             &services,
             &call.requester,
             &call.request,
+            call.max_staleness,
             &call.support_contact,
             evaluations,
             EvaluationSemantic::ExecuteAll,
@@ -124,17 +141,24 @@ pub(crate) async fn evaluate(services: Services, call: AccessCall<PartialEvaluat
     call.request_id_echo.respond(decision.await)
 }
 
-pub(crate) async fn evaluate_batch(services: Services, call: AccessCall<EvaluateBatchRequest>) -> Response {
-    let AccessCall { requester, request, support_contact: contact, body, request_id_echo: echo } = call;
+pub(crate) async fn evaluate_batch(
+    services: Services,
+    DecisionCall(call): DecisionCall<EvaluateBatchRequest>,
+) -> Response {
+    let AccessCall { requester, max_staleness, request, support_contact: contact, body, request_id_echo: echo } = call;
     let EvaluateBatchRequest { subject, action, resource, context, evaluations, options } = body;
     let defaults = PartialEvaluation { subject, action, resource, context };
     let evaluations = evaluations.unwrap_or_default();
     if evaluations.is_empty() {
-        return evaluate(
-            services,
-            AccessCall { requester, request, support_contact: contact, body: defaults, request_id_echo: echo },
-        )
-        .await;
+        let call = AccessCall {
+            requester,
+            max_staleness,
+            request,
+            support_contact: contact,
+            body: defaults,
+            request_id_echo: echo,
+        };
+        return evaluate(services, DecisionCall(call)).await;
     }
     // Each evaluation gets a copy of the defaults.
     let shared = json!([&defaults.resource, &defaults.context, &defaults.subject, &defaults.action]).to_string().len();
@@ -147,6 +171,6 @@ pub(crate) async fn evaluate_batch(services: Services, call: AccessCall<Evaluate
     let parse = |item: Value| PartialEvaluation::deserialize(item).map_err(|error| bad_request(error.to_string()));
     let merged = evaluations.into_iter().map(|item| validate(parse(item)?.with_defaults(&defaults))).collect();
     let semantic = options.unwrap_or_default().evaluations_semantic;
-    let decisions = evaluate_all(&services, &requester, &request, &contact, merged, semantic).await;
+    let decisions = evaluate_all(&services, &requester, &request, max_staleness, &contact, merged, semantic).await;
     echo.respond(decisions.map(|decisions| json!({ "evaluations": decisions })))
 }

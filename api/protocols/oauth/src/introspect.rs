@@ -1,9 +1,11 @@
 //! The token introspection endpoint, `POST /introspect` (RFC 7662).
 
+use std::time::Duration;
+
 use axum::Json;
 use axum::response::{IntoResponse, Response};
 use http::StatusCode;
-use raft_store_core::{AbortError, Freshness, Read, View};
+use raft_store_core::{AbortError, Freshness, Read, StoreError, StoreResponse, View};
 use serde_json::{Value, json};
 use woad_connectors::oidc_upstream::{self, TrustedProvider};
 use woad_http::{ClientCall, OAuthError, OAuthErrorCode, Services, UnavailableError};
@@ -72,7 +74,33 @@ fn look_up_token(
     Ok(introspection.map(TokenLookup::Local).map_err(IntrospectError::from))
 }
 
+/// Looks up the token for a client that was last seen to accept state of the age `hint`. A rejection of the client and
+/// a token that the state cannot know are decided in a linearizable view.
+async fn look_up_with_staleness(
+    services: &Services,
+    call: &ClientCall,
+    token: &str,
+    hint: Duration,
+) -> Result<StoreResponse<Result<TokenLookup, IntrospectError>>, StoreError> {
+    let request = call.context.store_request();
+    let query = |view: &View<'_>| -> Result<_, AbortError> {
+        let authenticated = match authenticate_client(view, call)? {
+            Ok(authenticated) => authenticated,
+            Err(error) => return Ok((Err(IntrospectError::from(error)), Duration::ZERO)),
+        };
+        let max_age = services.staleness_hints.record(authenticated.1.stored());
+        let lookup = look_up_token(services, view, &authenticated, token)?;
+        let needs_current_state = match &lookup {
+            Ok(TokenLookup::Local(introspection)) => introspection.needs_current_state(token, view.revision()),
+            Ok(TokenLookup::Foreign(..)) | Err(_) => true,
+        };
+        Ok((lookup, if needs_current_state { Duration::ZERO } else { max_age }))
+    };
+    services.view_with_staleness(&request, hint, query).await
+}
+
 /// Handles the request with a linearizable read, so that no replica reports a token as active that another has revoked.
+/// The exception is a client that has a maximum staleness.
 pub(crate) async fn handle(services: Services, mut call: ClientCall) -> Result<Response, OAuthError> {
     crate::federation::renew_caller(&services, &mut call).await;
     let missing_token = || OAuthError::new(OAuthErrorCode::InvalidRequest, "Missing parameter: token");
@@ -82,10 +110,15 @@ pub(crate) async fn handle(services: Services, mut call: ClientCall) -> Result<R
             look_up_token(&services, tx, authenticated, token)
         }))
         .await?
+    } else if let Some(hint) = services.staleness_hints.get(&call.realm.key, &call.credentials.client_id) {
+        Box::pin(look_up_with_staleness(&services, &call, token, hint)).await?
     } else {
         let request = call.context.store_request();
         let query = |view: &View<'_>| match authenticate_client(view, &call)? {
-            Ok(authenticated) => look_up_token(&services, view, &authenticated, token),
+            Ok(authenticated) => {
+                services.staleness_hints.record(authenticated.1.stored());
+                look_up_token(&services, view, &authenticated, token)
+            }
             Err(error) => Ok(Err(error.into())),
         };
         services.store.view(&request, Freshness::Linearizable, query).await?

@@ -60,6 +60,8 @@ mod secret_rotation_test;
 #[cfg(test)]
 mod signing_testing;
 #[cfg(test)]
+mod staleness_test;
+#[cfg(test)]
 mod testing;
 #[cfg(test)]
 mod unavailable_test;

@@ -56,6 +56,8 @@ mod security_headers;
 pub mod server;
 pub mod services;
 pub mod session_cookie;
+mod staleness;
+mod staleness_hints;
 mod table_scan;
 mod view_cache;
 
@@ -101,6 +103,7 @@ pub use rate_limit_error::RateLimitError;
 pub use rejection_responder::RejectionResponder;
 pub use route::{RequirementKind, Route, RouteRequirement, Routes};
 pub use services::{RandomSource, Services, SessionCheck, SystemRandom};
+pub use staleness_hints::StalenessHints;
 pub use table_scan::scan_table;
 pub use woad_admission::IpNetwork;
 pub use woad_identity::text::user_agent;

@@ -163,6 +163,7 @@ pub struct Metrics {
     device_codes: IntCounterVec,
     identity_sources: IntCounterVec,
     forward_auth_checks: IntCounterVec,
+    bounded_staleness_reads: IntCounter,
 }
 
 impl Metrics {
@@ -225,6 +226,10 @@ impl Metrics {
             forward_auth_checks.with_label_values(&[outcome]);
         }
         registry.register(Box::new(forward_auth_checks.clone()))?;
+        let help =
+            "Reads for introspection and policy decisions that used local state within the client's maximum staleness";
+        let bounded_staleness_reads = IntCounter::new("woad_bounded_staleness_reads_total", help)?;
+        registry.register(Box::new(bounded_staleness_reads.clone()))?;
         registry.register(Box::new(registrations.clone()))?;
         registry.register(Box::new(scim_ignored.clone()))?;
         registry.register(Box::new(throttled.clone()))?;
@@ -253,6 +258,7 @@ impl Metrics {
             device_codes,
             identity_sources,
             forward_auth_checks,
+            bounded_staleness_reads,
         })
     }
 
@@ -300,6 +306,11 @@ impl Metrics {
     /// Counts a request that was rejected because of earlier failures from its IP address.
     pub(crate) fn record_throttled(&self) {
         self.throttled.inc();
+    }
+
+    /// Counts a read that used local state within a client's maximum staleness.
+    pub(crate) fn record_bounded_staleness_read(&self) {
+        self.bounded_staleness_reads.inc();
     }
 
     /// Counts a request that was rejected by a rate limit. `kind` is the label value: `client` or `person`.

@@ -35,6 +35,7 @@ use crate::listings::ListingCache;
 use crate::metrics::Metrics;
 use crate::page::{PageRenderer, PlainTextRenderer};
 use crate::password_pool::{PasswordPool, PasswordPoolError};
+use crate::staleness_hints::StalenessHints;
 use crate::view_cache::ViewCache;
 
 /// A source of cryptographically random bytes. Tests can supply their own.
@@ -113,6 +114,8 @@ pub struct ServicesInner {
     pub(crate) logo_revisions: Arc<ViewCache<RealmId, Option<Revision>>>,
     /// Caches, for each client ID from an ambiguous Basic header, whether that client omits the form encoding.
     pub(crate) basic_auth_is_undecoded: Arc<ViewCache<(RealmId, String), bool>>,
+    /// The clients that were last seen to accept older state.
+    pub staleness_hints: Arc<StalenessHints>,
     /// The in-memory listings of users and groups.
     pub listings: Arc<ListingCache>,
     /// The rate limits of the device flow.
@@ -170,6 +173,7 @@ impl Services {
             realms_by_host: Arc::default(),
             logo_revisions: Arc::default(),
             basic_auth_is_undecoded: Arc::default(),
+            staleness_hints: Arc::default(),
             listings: Arc::default(),
             device_flow: Arc::default(),
             certificates: None,

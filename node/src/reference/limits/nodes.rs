@@ -1,5 +1,9 @@
 //! Limits on a node's readiness, shutdown and resources.
 
+use std::time::Duration;
+
+use woad_identity::clients::client::MAX_STALENESS_SECONDS;
+
 use super::LimitRow;
 use super::units::{format_duration, format_millis};
 use crate::health::{MAX_APPLY_LAG, MAX_CLOCK_OFFSET_MS, MAX_QUORUM_AGE};
@@ -15,6 +19,11 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
             "a partitioned node leaves the load balancer within 2 s",
         ),
         (
+            "Readiness of a read replica: time since a quorum last responded",
+            format_duration(raft_store::limits::READ_REPLICA_MAX_QUORUM_AGE),
+            "a distant replica stays ready during a leader change",
+        ),
+        (
             "Readiness: committed entries not yet applied",
             MAX_APPLY_LAG.to_string(),
             "a node applies this many in well under a second",
@@ -23,6 +32,11 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
             "Readiness: clock offset from the voters' median",
             format_millis(MAX_CLOCK_OFFSET_MS),
             "a larger offset would make token timestamps wrong",
+        ),
+        (
+            "Maximum staleness that a client can accept",
+            format_duration(Duration::from_secs(MAX_STALENESS_SECONDS.into())),
+            "a revocation can be missed for this long",
         ),
         (
             "Time allowed for requests to finish at shutdown",

@@ -5,6 +5,7 @@ mod clocks;
 mod corruption;
 mod crashes;
 mod disks;
+mod distant_replica;
 mod kills;
 mod lagging;
 mod limits;
@@ -36,6 +37,7 @@ pub(crate) fn all() -> Vec<&'static Scenario> {
         clocks::SCENARIOS,
         peer_proxy::SCENARIOS,
         slow_drain::SCENARIOS,
+        distant_replica::SCENARIOS,
         crashes::SCENARIOS,
         poison::SCENARIOS,
         rotation_and_recovery::SCENARIOS,

@@ -6,6 +6,7 @@
 pub(crate) mod bandwidth;
 pub(crate) mod boot_id;
 pub(crate) mod disk;
+pub(crate) mod distant_link;
 pub(crate) mod firewall;
 pub(crate) mod tracer;
 

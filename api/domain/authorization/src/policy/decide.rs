@@ -1,6 +1,8 @@
 //! Makes policy decisions for an application. The application authenticates with a token about itself, and gets
 //! decisions only from its own policies.
 
+use std::time::Duration;
+
 use raft_store_core::{AbortError, ClusterLevel, Read, Revision, StoredRecord, View};
 use serde::Serialize;
 use serde_json::{Map, Value};
@@ -97,6 +99,11 @@ impl DecisionClient {
             return Ok(None);
         }
         Ok(read.get::<PolicySets>(self.key())?.map(|set| set.revision))
+    }
+
+    /// Returns the maximum age of the state that the client accepts, according to its record in this view.
+    pub fn load_max_staleness(&self, read: &impl Read) -> Result<Duration, AbortError> {
+        Ok(read.get::<Clients>(self.key())?.map_or(Duration::ZERO, |client| client.row.max_staleness()))
     }
 
     /// Loads the client's active policies with their revision.

@@ -25,7 +25,7 @@ const OLD_SECRET_MS: u64 = 730 * DAY_MS;
 const USERS_CURSOR: &str = "users.";
 
 /// The code, description and remedy of each finding.
-pub const WEAKNESSES: [(&str, &str, &str); 16] = [
+pub const WEAKNESSES: [(&str, &str, &str); 17] = [
     (
         "no-second-factor",
         "Administrators are not required to use a second factor.",
@@ -73,6 +73,11 @@ pub const WEAKNESSES: [(&str, &str, &str); 16] = [
         "unverified-sector",
         "It gets the pairwise subjects of a host that it may not control.",
         "Unless its owners run that host, remove its other URIs and the grants that use no redirect URI.",
+    ),
+    (
+        "stale-answers",
+        "Its introspection and policy decisions can miss a recent revocation.",
+        "Unless it uses a distant read replica: woadctl client update --max-staleness 0.",
     ),
     (
         "unresolved-reference",

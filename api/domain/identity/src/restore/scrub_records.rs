@@ -166,6 +166,7 @@ pub(crate) fn scrub_client(
         tls_client_certificate_bound_access_tokens: old.tls_client_certificate_bound_access_tokens,
         pairwise_sector: if old.pairwise_sector.is_empty() { String::new() } else { "sector.invalid".to_owned() },
         requests_per_minute: old.requests_per_minute,
+        max_staleness_seconds: old.max_staleness_seconds,
         id_token_signed_response_alg: old.id_token_signed_response_alg,
         userinfo_signed_response_alg: old.userinfo_signed_response_alg,
         status_changed_revision: old.status_changed_revision,

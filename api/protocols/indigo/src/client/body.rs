@@ -235,6 +235,7 @@ impl SaveClientRequest {
             scope_audiences: None,
             default_scope: None,
             keycloak_claims: None,
+            max_staleness_seconds: None,
             role_audiences: None,
             restrict_access: None,
             access_groups: None,

@@ -1,8 +1,9 @@
 //! The route requirement for a valid access token.
 
 use std::sync::Arc;
+use std::time::Duration;
 
-use raft_store_core::{AbortError, Freshness, Read, StoredRecord, Timestamp};
+use raft_store_core::{AbortError, Freshness, Read, StoreResponse, StoredRecord, Timestamp, View};
 use woad_identity::Caller;
 use woad_identity::clients::client::Clients;
 use woad_identity::realms::realm::{self, Realms};
@@ -37,6 +38,15 @@ enum AudienceRule {
     Realm,
     /// Any audience.
     Any,
+}
+
+/// The state in which a token may be verified.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum StateRule {
+    /// Only a linearizable view.
+    Current,
+    /// Also state within the maximum staleness of the token's client.
+    ClientStaleness,
 }
 
 /// A verified token with its client and its user, all read from the same view. Only a [`BearerCall`] can create one.
@@ -135,16 +145,34 @@ impl BearerCall {
         location: TokenLocation,
         format: ErrorFormat,
     ) -> Result<Self, Rejection> {
-        Self::authenticate_for_audience(services, incoming, location, AudienceRule::Realm, format).await
+        let rules = (AudienceRule::Realm, StateRule::Current);
+        Ok(Self::authenticate_with_rules(services, incoming, location, rules, format).await?.0)
     }
 
-    async fn authenticate_for_audience(
+    /// Authenticates a request by the access token in its header, in state that may be as old as the token's client
+    /// accepts. Also returns the age of that state, which is zero if it is linearizable. A token is rejected only in a
+    /// linearizable view.
+    ///
+    /// # Errors
+    /// The error response, in the endpoint's format.
+    pub async fn authenticate_with_staleness(
+        services: &Services,
+        incoming: IncomingRequest,
+        format: ErrorFormat,
+    ) -> Result<(Self, Duration), Rejection> {
+        // A DPoP proof is single-use, so its request needs a quorum anyway.
+        let has_proof = extract::is_dpop(&incoming.parts.headers);
+        let rules = (AudienceRule::Realm, if has_proof { StateRule::Current } else { StateRule::ClientStaleness });
+        Self::authenticate_with_rules(services, incoming, TokenLocation::Header, rules, format).await
+    }
+
+    async fn authenticate_with_rules(
         services: &Services,
         mut incoming: IncomingRequest,
         location: TokenLocation,
-        audience_rule: AudienceRule,
+        (audience_rule, state_rule): (AudienceRule, StateRule),
         format: ErrorFormat,
-    ) -> Result<Self, Rejection> {
+    ) -> Result<(Self, Duration), Rejection> {
         let realm = host::resolve_realm(services, &incoming.context, &incoming.parts).await;
         let realm = realm.map_err(|error| match error {
             RealmLookupError::Rejected(reject) => reject.respond(format).into(),
@@ -157,15 +185,28 @@ impl BearerCall {
             .check_throttle(&incoming.context, "", text)
             .map_err(|reject| Rejection::from(reject.respond(format)))?;
         let request = incoming.context.store_request();
-        let verified =
-            services.store.view(&request, Freshness::Linearizable, |view| match realm::get(view, &realm.key)? {
-                Some(realm) => {
-                    Ok(VerifiedBearer::verify(services, view, &realm, text, audience_rule)?
-                        .map(|bearer| (realm, bearer)))
+        let accepts_staleness = state_rule == StateRule::ClientStaleness;
+        let verify = |view: &View<'_>| -> Result<_, AbortError> {
+            let Some(realm) = realm::get(view, &realm.key)? else {
+                return Ok((Err(TokenRejectionReason::RealmNotFound), Duration::ZERO));
+            };
+            let verified = VerifiedBearer::verify(services, view, &realm, text, audience_rule)?;
+            let max_age = match &verified {
+                Ok(bearer) if accepts_staleness && bearer.token.jti.revision <= view.revision() => {
+                    services.staleness_hints.record(&bearer.client)
                 }
-                None => Ok(Err(TokenRejectionReason::RealmNotFound)),
-            });
-        let (realm, bearer) = match verified.await.map_err(|error| reject_unavailable(error.into(), format))?.value {
+                _ => Duration::ZERO,
+            };
+            Ok((verified.map(|bearer| (realm, bearer)), max_age))
+        };
+        let hint = if accepts_staleness { services.staleness_hints.get_for_token(&realm.key, text) } else { None };
+        let verified = match hint {
+            // Boxed, so that this future does not enlarge the futures of all other requests.
+            Some(hint) => Box::pin(services.view_with_staleness(&request, hint, verify)).await,
+            None => services.store.view(&request, Freshness::Linearizable, |view| Ok(verify(view)?.0)).await,
+        };
+        let StoreResponse { value, age, .. } = verified.map_err(|error| reject_unavailable(error.into(), format))?;
+        let (realm, bearer) = match value {
             Ok(verified) => verified,
             Err(reason) => {
                 tracing::info!(%reason, "access token rejected");
@@ -188,7 +229,7 @@ impl BearerCall {
             incoming.context.auth_attempt.mark_issued_here();
             return Err(reject(reason));
         }
-        Ok(Self { realm, bearer, form: form.unwrap_or_default(), incoming })
+        Ok((Self { realm, bearer, form: form.unwrap_or_default(), incoming }, age))
     }
 
     /// Returns the caller: the token's user, or its client if it has no user.
@@ -230,9 +271,9 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for UserinfoCall {
 
     async fn admit(state: &S, incoming: IncomingRequest) -> Result<Self, Rejection> {
         let location = TokenLocation::HeaderOrForm;
-        BearerCall::authenticate_for_audience(state.as_ref(), incoming, location, AudienceRule::Any, ErrorFormat::OAuth)
-            .await
-            .map(Self)
+        let rules = (AudienceRule::Any, StateRule::Current);
+        let call = BearerCall::authenticate_with_rules(state.as_ref(), incoming, location, rules, ErrorFormat::OAuth);
+        Ok(Self(call.await?.0))
     }
 }
 

@@ -37,7 +37,7 @@ use crate::testing::{ConsoleFixture, MIRA, save, vo};
 
 /// Settings that affect only the token endpoint or the outbox. Those crates have their own tests for them.
 /// The first four are covered by `tabs_test.rs`.
-const TESTED_ELSEWHERE: [&str; 14] = [
+const TESTED_ELSEWHERE: [&str; 15] = [
     "lines-client_description",
     "lines-forward_auth_origins",
     "workload_issuer",
@@ -51,6 +51,7 @@ const TESTED_ELSEWHERE: [&str; 14] = [
     "lines-jwk",
     "jwks_uri",
     "requests_per_minute",
+    "max_staleness_seconds",
     "up_scoping_enabled",
 ];
 

@@ -209,7 +209,14 @@ fn access_settings(is_administrator: bool) -> Vec<ClientSetting> {
         Field("role_audiences"), Lines, "clients-role-audiences", "clients-role-audiences-hint", always;
     };
     let roles = roles.into_iter().filter(|_| is_administrator);
-    [other_scopes_setting()].into_iter().chain(grants).chain(roles).chain(other_settings).collect()
+    let staleness = settings! {
+        Field("max_staleness_seconds"), Duration, "clients-staleness", "clients-staleness-hint",
+            |client| client.max_staleness_seconds != 0
+                || (is_confidential(client)
+                    && (client.allow_introspection || client.allows_grant(GrantType::ClientCredentials)));
+    };
+    let staleness = staleness.into_iter().filter(|_| is_administrator);
+    [other_scopes_setting()].into_iter().chain(grants).chain(roles).chain(other_settings).chain(staleness).collect()
 }
 
 /// The signature algorithms that every realm supports.

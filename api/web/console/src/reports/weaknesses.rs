@@ -23,6 +23,7 @@ const WEAKNESSES: &[(&str, [&str; 2])] = &[
     ("wlcg-algorithm", ["weak-wlcg-algorithm", "weak-wlcg-algorithm-remedy"]),
     ("all-roles", ["weak-all-roles", "weak-all-roles-remedy"]),
     ("unverified-sector", ["weak-unverified-sector", "weak-unverified-sector-remedy"]),
+    ("stale-answers", ["weak-stale-answers", "weak-stale-answers-remedy"]),
     ("unresolved-reference", ["weak-unresolved-reference", "weak-unresolved-reference-remedy"]),
     ("ineffective-policy", ["weak-ineffective-policy", "weak-ineffective-policy-remedy"]),
     ("parents-open", ["weak-parents-open", "weak-parents-open-remedy"]),
@@ -77,7 +78,9 @@ fn remedy_url(code: &str, client_id: &str, name: &str) -> Option<String> {
         "no-pkce" | "power-by-secret" => client_page("/settings?part=proof"),
         "long-tokens" => client_page("/settings?part=tokens"),
         "unresolved-reference" if name.contains("(access_roles)") => client_page(""),
-        "password-grant" | "all-roles" | "unresolved-reference" => client_page("/settings?part=access"),
+        "password-grant" | "all-roles" | "stale-answers" | "unresolved-reference" => {
+            client_page("/settings?part=access")
+        }
         "owner-exempt" | "wlcg-algorithm" => None,
         _ => client_page("/settings"),
     }

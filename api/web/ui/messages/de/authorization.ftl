@@ -204,3 +204,5 @@ weak-ineffective-policy = Eine Richtlinie nennt einen unbekannten Benutzer oder 
 weak-ineffective-policy-remedy = Korrigieren Sie die Richtlinie. Ein solches Verbot bleibt wirkungslos.
 weak-unverified-sector = Sie erhält die paarweisen Kennungen eines Hosts, den sie vielleicht nicht kontrolliert.
 weak-unverified-sector-remedy = Falls die Verantwortlichen diesen Host nicht betreiben, entfernen Sie die anderen URIs und die Grants ohne Redirect-URI.
+weak-stale-answers = Ihre Token-Prüfungen und Zugriffsentscheidungen können einen kürzlichen Widerruf übersehen.
+weak-stale-answers-remedy = Falls sie kein entferntes Lesereplikat nutzt, entfernen Sie in ihren Einstellungen das Höchstalter der Daten.

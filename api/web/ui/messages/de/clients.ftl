@@ -113,6 +113,8 @@ clients-introspection = Token-Introspektion erlauben
 clients-introspection-hint = Für Dienste, denen andere Token schicken (Introspection).
 clients-own-audience = Nur Tokens für die eigene Audience prüfen
 clients-own-audience-hint = Über alle anderen erfährt sie nichts.
+clients-staleness = Höchstalter der Daten für Token-Prüfungen und Entscheidungen
+clients-staleness-hint = Für Anwendungen an einem entfernten Standort, etwa 30s und höchstens 5m. So lange kann ein widerrufenes Token noch akzeptiert werden. Ohne Angabe sind die Daten immer aktuell.
 clients-rate = Anfragen pro Minute
 clients-rate-hint = Leer lassen für den Standardwert.
 

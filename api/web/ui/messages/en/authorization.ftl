@@ -204,3 +204,5 @@ weak-ineffective-policy = A policy names an unknown user, or reads data that is 
 weak-ineffective-policy-remedy = Correct the policy. A ban of this kind denies nothing.
 weak-unverified-sector = It gets the pairwise subjects of a host that it may not control.
 weak-unverified-sector-remedy = Unless its owners run that host, remove its other URIs and the grants that use no redirect URI.
+weak-stale-answers = Its introspection and policy decisions can miss a recent revocation.
+weak-stale-answers-remedy = Unless it uses a distant read replica, remove the maximum age of data in its settings.

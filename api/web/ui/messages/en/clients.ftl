@@ -113,6 +113,8 @@ clients-introspection = Allow token introspection
 clients-introspection-hint = For services to which others send tokens (introspection).
 clients-own-audience = Introspect only tokens for its own audience
 clients-own-audience-hint = All other tokens are reported as inactive.
+clients-staleness = Maximum age of data for introspection and decisions
+clients-staleness-hint = For applications at a distant site, such as 30s and at most 5m. A revoked token can be accepted for that long. If empty, the data is always current.
 clients-rate = Requests per minute
 clients-rate-hint = Leave empty for the default.
 

@@ -204,3 +204,5 @@ weak-ineffective-policy = Une politique cite un utilisateur inconnu ou lit des d
 weak-ineffective-policy-remedy = Corrigez la politique. Une telle interdiction reste sans effet.
 weak-unverified-sector = Elle reçoit les identifiants par paire d’un hôte qu’elle ne contrôle peut-être pas.
 weak-unverified-sector-remedy = Si ses responsables n’exploitent pas cet hôte, retirez ses autres URI et les flux sans URI de redirection.
+weak-stale-answers = Ses inspections de jetons et ses décisions d’accès peuvent ignorer une révocation récente.
+weak-stale-answers-remedy = Si elle n’utilise pas de réplique en lecture distante, retirez l’âge maximal des données dans ses paramètres.

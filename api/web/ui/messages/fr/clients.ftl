@@ -119,6 +119,8 @@ clients-introspection = Autoriser l’introspection des jetons
 clients-introspection-hint = Pour les services qui reçoivent des jetons d’autres applications (introspection).
 clients-own-audience = N’inspecter que les jetons de sa propre audience
 clients-own-audience-hint = Elle n’apprend rien de tous les autres.
+clients-staleness = Âge maximal des données pour l’inspection et les décisions
+clients-staleness-hint = Pour les applications d’un site distant, par exemple 30s et au plus 5m. Un jeton révoqué peut être accepté pendant cette durée. Si le champ est vide, les données sont toujours à jour.
 clients-rate = Requêtes par minute
 clients-rate-hint = Laissez vide pour la valeur par défaut.
 

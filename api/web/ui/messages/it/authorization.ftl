@@ -204,3 +204,5 @@ weak-ineffective-policy = Un criterio cita un utente sconosciuto o legge dati no
 weak-ineffective-policy-remedy = Occorre correggere il criterio. Un divieto di questo tipo non ha effetto.
 weak-unverified-sector = Riceve gli identificativi a coppie di un host che potrebbe non controllare.
 weak-unverified-sector-remedy = Se i responsabili non gestiscono quell’host, occorre togliere gli altri URI e i flussi senza URI di reindirizzamento.
+weak-stale-answers = Le sue ispezioni dei token e le decisioni di accesso possono ignorare una revoca recente.
+weak-stale-answers-remedy = Se non usa una replica di lettura remota, occorre togliere l’età massima dei dati nelle impostazioni.

@@ -119,6 +119,8 @@ clients-introspection = Consenti l’introspezione dei token
 clients-introspection-hint = Per i servizi a cui altri inviano token (introspection).
 clients-own-audience = Ispeziona solo i token della propria audience
 clients-own-audience-hint = Di tutti gli altri non viene a sapere nulla.
+clients-staleness = Età massima dei dati per l’ispezione e le decisioni
+clients-staleness-hint = Per le applicazioni di una sede remota, ad esempio 30s e al massimo 5m. Un token revocato può essere accettato per questa durata. Se il campo è vuoto, i dati sono sempre aggiornati.
 clients-rate = Richieste al minuto
 clients-rate-hint = Lasciare vuoto per il valore predefinito.
 

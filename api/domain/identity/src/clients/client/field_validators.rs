@@ -12,6 +12,8 @@ use crate::tokens::scope::{Scope, ScopeList};
 pub(super) const MAX_LIST: usize = 100;
 /// Maximum length of a description, in characters.
 const MAX_DESCRIPTION: usize = 1024;
+/// The highest value of a client's `max_staleness_seconds`.
+pub const MAX_STALENESS_SECONDS: u32 = 300;
 
 type ValidationResult = Result<(), &'static str>;
 
@@ -96,6 +98,11 @@ pub(super) fn client_ids(ids: &[String], _: &Realm) -> ValidationResult {
 
 pub(super) fn access_list(entries: &[String], _: &Realm) -> ValidationResult {
     require(entries.len() <= MAX_LIST, "must have at most 100 entries")
+}
+
+/// Returns a validator for the maximum age of the state that a client accepts.
+pub(super) fn staleness_limit() -> impl Fn(&u32, &Realm) -> ValidationResult {
+    |seconds, _| require(*seconds <= MAX_STALENESS_SECONDS, "must be at most 300 seconds, or 0 for current data")
 }
 
 /// Returns a validator for a lifetime, up to a realm-specific or global maximum.

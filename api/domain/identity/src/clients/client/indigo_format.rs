@@ -123,6 +123,8 @@ pub struct ClientObject {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requests_per_minute: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    pub max_staleness_seconds: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub id_token_signed_response_alg: Option<&'static str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub userinfo_signed_response_alg: Option<&'static str>,
@@ -276,6 +278,7 @@ pub fn to_object(id: &ClientId, row: &Client) -> Result<ClientObject, AbortError
         require_signed_request_object: row.require_signed_request_object,
         require_pushed_authorization_requests: row.require_pushed_authorization_requests,
         requests_per_minute: non_zero(row.requests_per_minute),
+        max_staleness_seconds: non_zero(row.max_staleness_seconds),
         id_token_signed_response_alg: id_token_alg,
         userinfo_signed_response_alg: row.userinfo_alg()?.map(IdTokenAlg::name),
         token_endpoint_auth_signing_alg: row.assertion_alg()?.map(AssertionAlg::name),

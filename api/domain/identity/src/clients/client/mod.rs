@@ -47,6 +47,7 @@ mod saml_warnings;
 mod secret;
 mod secret_overlap;
 mod secret_use;
+mod staleness;
 mod update;
 pub(super) mod uris;
 pub(crate) mod used_assertion;
@@ -85,6 +86,7 @@ pub use federation_trust::{ChainVerification, FederationTrust};
 pub use field_enums::{
     AssertionAlg, AuthMethod, CertificateName, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType, SupportedGrant,
 };
+pub use field_validators::MAX_STALENESS_SECONDS;
 pub(crate) use forward_auth::find_origin_conflict;
 pub use forward_auth::{FORWARD_AUTH_CALLBACK_PATH, OriginConflictError, is_forward_auth_origin};
 pub use home_page::ClientsWithHomePage;

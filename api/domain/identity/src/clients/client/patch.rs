@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::field_enums::{AuthMethod, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType};
 use super::field_validators::{
     MAX_LIST, access_list, any, at_most, audiences, client_ids, description, lockable, page, redirects,
-    scope_audiences, scopes, sector, server,
+    scope_audiences, scopes, sector, server, staleness_limit,
 };
 use super::forward_auth::origins;
 use super::record::Client;

@@ -370,13 +370,30 @@ fn new_fields_can_be_set_only_after_the_upgrade_is_finalised() {
     fixture.add_client("robot", "openid", ClientPatch::default());
     let row = fixture.store.with_view(|view| get(view, &vo(), &id("robot"))).unwrap().unwrap().row;
     let realm = fixture.realm().row;
-    for (field, value, since) in
-        [("requests_per_minute", json!(60), 2), ("userinfo_signed_response_alg", json!("ES256"), 3)]
-    {
+    for (field, value, since) in [
+        ("requests_per_minute", json!(60), 2),
+        ("userinfo_signed_response_alg", json!("ES256"), 3),
+        ("max_staleness_seconds", json!(30), 4),
+    ] {
         let patch = patch(json!({ field: value }));
         let apply_at_level = |level| {
             patch.apply(&mut row.clone(), &realm, ClusterLevel(level)).unwrap().map_err(|invalid| invalid.field)
         };
         assert_eq!((apply_at_level(since - 1), apply_at_level(since)), (Err(field), Ok(())));
     }
+}
+
+#[test]
+fn staleness_is_limited_and_reported_as_a_weakness() {
+    let fixture = TestRealm::new();
+    fixture.add_client("robot", "openid", ClientPatch::default());
+    let row = fixture.store.with_view(|view| get(view, &vo(), &id("robot"))).unwrap().unwrap().row;
+    let realm = fixture.realm().row;
+    let is_weak = |seconds: u32| {
+        let mut row = row.clone();
+        let patch = patch(json!({ "max_staleness_seconds": seconds }));
+        let applied = patch.apply(&mut row, &realm, ClusterLevel::RELEASE_0_4).unwrap();
+        applied.ok().map(|()| row.check_weak_settings().unwrap().contains(&("stale-answers", true)))
+    };
+    assert_eq!([0, MAX_STALENESS_SECONDS, MAX_STALENESS_SECONDS + 1].map(is_weak), [Some(false), Some(true), None]);
 }

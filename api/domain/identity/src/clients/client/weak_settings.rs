@@ -36,7 +36,7 @@ impl Client {
     ///
     /// # Errors
     /// When the record is corrupt.
-    pub fn check_weak_settings(&self) -> Result<[(&'static str, bool); 6], AbortError> {
+    pub fn check_weak_settings(&self) -> Result<[(&'static str, bool); 7], AbortError> {
         let has_secret = self.uses_shared_secret()?;
         let is_service = self.allows_grant(GrantType::ClientCredentials);
         let has_users = self.saml.is_none() && self.grant_types.len() > usize::from(is_service);
@@ -50,6 +50,7 @@ impl Client {
             ("power-by-secret", has_secret && is_privileged && is_service),
             ("all-roles", has_users && self.has_all_role_audiences()),
             ("unverified-sector", access::has_unverified_sector(self)),
+            ("stale-answers", self.max_staleness_seconds != 0),
         ])
     }
 

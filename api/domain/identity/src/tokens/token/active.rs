@@ -110,8 +110,8 @@ pub struct ActiveToken {
     pub user: Option<StoredRecord<Users>>,
 }
 
-/// Checks that a token is active, and returns its client and user. `read` must be linearizable, because stale state
-/// must never report a token as active.
+/// Checks that a token is active, and returns its client and user. `read` must be linearizable, unless the client
+/// that asks has a maximum staleness: stale state may report a revoked token as active.
 ///
 /// # Errors
 /// Inner error: see [`InactiveTokenReason`]. Outer error: when storage fails.

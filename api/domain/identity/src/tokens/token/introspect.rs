@@ -76,7 +76,8 @@ impl Introspection {
     }
 }
 
-/// Introspects a token. `read` must be linearizable.
+/// Introspects a token. `read` must be linearizable, or within the caller's maximum staleness; see
+/// [`Introspection::needs_current_state`].
 ///
 /// # Errors
 /// Inner error: see [`IntrospectionDenial`]. Outer error: when storage fails.
