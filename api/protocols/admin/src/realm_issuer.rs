@@ -18,7 +18,7 @@ use crate::realms::{RealmView, invalid_realm, load_view};
 struct IssuerImpactView {
     /// A stable identifier for the affected feature.
     topic: &'static str,
-    /// What happens, and what to do about it.
+    /// A description of the consequence and the recommended action.
     message: String,
 }
 

@@ -24,7 +24,7 @@ const MAX_NAMED_USERS: usize = 10;
 pub struct IssuerImpact {
     /// A stable identifier for the affected feature.
     pub topic: &'static str,
-    /// What happens, and what to do about it.
+    /// A description of the consequence and the recommended action.
     pub message: String,
 }
 
