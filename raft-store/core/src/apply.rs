@@ -240,6 +240,7 @@ fn apply_mutation(
             }
         }
         mutation::Kind::AuditRemove(chain) => remove_empty_audit_chain(kv, chain)?,
+        mutation::Kind::AuditImport(import) => import_into_audit_chain(kv, import)?,
     }
     Ok(())
 }
@@ -306,6 +307,24 @@ fn remove_empty_audit_chain(kv: &mut Overlay<'_>, chain: &str) -> Result<(), Fat
         kv.set(Keyspace::State, head_key, None);
         kv.set(Keyspace::State, base_key, None);
     }
+    Ok(())
+}
+
+fn import_into_audit_chain(kv: &mut Overlay<'_>, import: &wire::AuditImport) -> Result<(), FatalApplyError> {
+    let head_key = audit::head_key(&import.chain);
+    let count =
+        kv.get(Keyspace::State, &head_key)?.map_or(Ok(ChainHead::EMPTY), |bytes| ChainHead::parse(&bytes))?.count;
+    if import.number.saturating_sub(1) != count {
+        return Ok(());
+    }
+    let (key, head) = if import.number == 0 {
+        (audit::base_key(&import.chain), ChainBase::parse(&import.value)?.head)
+    } else {
+        let digest = StoredEvent::parse(import.number, &import.value)?.head;
+        (audit::event_key(&import.chain, import.number), ChainHead { count: import.number, digest })
+    };
+    kv.set(Keyspace::State, key, Some(import.value.clone()));
+    kv.set(Keyspace::State, head_key, Some(head.to_bytes()));
     Ok(())
 }
 

@@ -57,4 +57,4 @@ pub use table::{
     Table, UniqueIndex,
 };
 pub use tx::{EvaluatedTx, Tx};
-pub use view::{View, WrittenPage, WrittenSince};
+pub use view::{SealedField, View, WrittenPage, WrittenSince};

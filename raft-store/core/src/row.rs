@@ -1,5 +1,7 @@
 //! Encoding of record fields, with forward and backward compatibility.
 
+use std::ops::Range;
+
 use prost::Message;
 
 /// The fields of a record, encoded as tagged bytes. When an older version rewrites a record from a newer version, the
@@ -42,6 +44,22 @@ pub fn preserve_unknown_fields<R: Row>(old: &[u8], new: Vec<u8>) -> Vec<u8> {
     }
     out.extend_from_slice(&new);
     out
+}
+
+/// Returns the positions of the contents of a message's length-delimited fields, or `None` if it is not a message.
+pub(crate) fn list_delimited_fields(message: &[u8]) -> Option<Vec<Range<usize>>> {
+    let mut contents = Vec::new();
+    let mut start = 0;
+    while start < message.len() {
+        let end = start.checked_add(field_length(message.get(start..)?)?)?;
+        let mut field = message.get(start..end)?;
+        if prost::encoding::decode_varint(&mut field).ok()? & 7 == 2 {
+            prost::encoding::decode_varint(&mut field).ok()?;
+            contents.push(end - field.len()..end);
+        }
+        start = end;
+    }
+    Some(contents)
 }
 
 /// Returns the length of the first tagged field, including its tag.

@@ -3,6 +3,7 @@
 mod evaluated;
 mod finish;
 mod forget;
+mod import;
 mod partition;
 mod reads;
 mod scan;

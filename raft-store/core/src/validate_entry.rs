@@ -3,7 +3,7 @@
 
 use prost::Message;
 
-use crate::audit::MAX_PRUNED;
+use crate::audit::{ChainBase, MAX_PRUNED, StoredEvent};
 use crate::ids::{ClusterLevel, TableId};
 use crate::layout::{self, KeyKind};
 use crate::limits::{MAX_ENTRY_BYTES, MAX_GUARDS, MAX_MUTATIONS};
@@ -80,6 +80,14 @@ fn validate_mutation(
         mutation::Kind::AuditErase(_) => true,
         // The cluster's own chain is never removed.
         mutation::Kind::AuditRemove(chain) => !chain.is_empty(),
+        mutation::Kind::AuditImport(import) => {
+            let is_parsable = match import.number {
+                // Appending to the chain must not overflow its count.
+                0 => ChainBase::parse(&import.value).is_ok_and(|base| base.head.count < u64::MAX / 2),
+                number => StoredEvent::parse(number, &import.value).is_ok(),
+            };
+            is_parsable && !import.chain.is_empty()
+        }
     };
     if is_valid { Ok(()) } else { Err(MalformedEntryError::Mutation) }
 }

@@ -1,7 +1,9 @@
 //! Consistent, unguarded reads of the state.
 
+mod export;
 mod written_since;
 
+pub use export::SealedField;
 pub use written_since::{WrittenPage, WrittenSince};
 
 use std::collections::BTreeSet;

@@ -76,7 +76,7 @@ pub struct KeyRevision {
 #[derive(Clone, PartialEq, Message)]
 pub struct Mutation {
     /// The change. Unset if a newer version wrote it, which stops the node.
-    #[prost(oneof = "mutation::Kind", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11")]
+    #[prost(oneof = "mutation::Kind", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12")]
     pub kind: Option<mutation::Kind>,
 }
 
@@ -121,6 +121,10 @@ pub mod mutation {
         /// [`RELEASE_0_4`](crate::ClusterLevel::RELEASE_0_4) on.
         #[prost(string, tag = "11")]
         AuditRemove(String),
+        /// Writes a part of an audit chain that comes from another cluster. Written from level
+        /// [`RELEASE_0_4`](crate::ClusterLevel::RELEASE_0_4) on.
+        #[prost(message, tag = "12")]
+        AuditImport(super::AuditImport),
     }
 }
 
@@ -192,6 +196,20 @@ pub struct AuditErase {
     /// The event's number.
     #[prost(uint64, tag = "2")]
     pub number: u64,
+}
+
+/// The base of an empty chain, or the event that follows a chain's head. Nothing happens if it is neither.
+#[derive(Clone, PartialEq, Message)]
+pub struct AuditImport {
+    /// The name of the chain.
+    #[prost(string, tag = "1")]
+    pub chain: String,
+    /// The event's number; zero for the base.
+    #[prost(uint64, tag = "2")]
+    pub number: u64,
+    /// The event or the base, as it is stored.
+    #[prost(bytes = "vec", tag = "3")]
+    pub value: Vec<u8>,
 }
 
 /// An audit event to append to a chain.

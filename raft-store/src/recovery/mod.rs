@@ -10,6 +10,7 @@
 mod force_new_cluster;
 mod new_cluster;
 mod rebuild;
+mod rehearsal;
 pub mod restore;
 mod staged_files;
 mod survey;

@@ -203,7 +203,10 @@ impl RebuiltState {
     /// # Errors
     /// When the disk fails.
     pub fn branch(&self) -> Result<Self, RestoreError> {
-        let dir = self.dir.with_extension("branch");
+        self.branch_into(self.dir.with_extension("branch"))
+    }
+
+    pub(super) fn branch_into(&self, dir: PathBuf) -> Result<Self, RestoreError> {
         std::fs::create_dir_all(&dir)?;
         self.database.engine.checkpoint(&dir.join("db"))?;
         let database = Database::open(&dir).map_err(crate::node::StartError::from)?;

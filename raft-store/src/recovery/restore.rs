@@ -73,9 +73,9 @@ impl From<AbortError> for RestoreError {
 /// A restore in progress in a data directory. If it is dropped without [`Self::finish`], the directory is left
 /// unchanged.
 pub struct RestoreSession {
-    env: SharedEnv,
-    options: NodeOptions,
-    work_dir: PathBuf,
+    pub(super) env: SharedEnv,
+    pub(super) options: NodeOptions,
+    pub(super) work_dir: PathBuf,
     /// The incarnations of other known clusters.
     used_incarnations: BTreeSet<u64>,
     _lock: DataDirLock,
@@ -144,11 +144,10 @@ impl RestoreSession {
     /// # Errors
     /// When the disk fails.
     pub fn load(&self, state: RestoreStateKind) -> Result<StateLoader, RestoreError> {
-        let name = match state {
+        self.load_named(match state {
             RestoreStateKind::RestorePoint => POINT_DIR,
             RestoreStateKind::LastKnown => "last",
-        };
-        StateLoader::begin(self.env.clone(), &self.work_dir.join(name))
+        })
     }
 
     /// Creates a new cluster from `point`. `last` is the last known state of the old cluster, which provides the data
@@ -191,12 +190,7 @@ impl RestoreSession {
             restored_state: &mut point,
             next_index: first_log_index(incarnation, self.env.wall_ms()),
         };
-        if builder.restored_state.progress.position.level < ClusterLevel::SUPPORTED {
-            builder.run_steps(&[Box::new(|tx| {
-                tx.raise_level(ClusterLevel::SUPPORTED);
-                Ok(())
-            })])?;
-        }
+        builder.raise_level()?;
         builder.run_steps(&[Box::new(|tx| {
             remove_all_except(tx, node, &address)?;
             for (number, wrapping) in &keys {
@@ -215,9 +209,7 @@ impl RestoreSession {
             };
             cluster_record::reinitialise(tx, credentials.id, &credentials.ca, &previous)
         })])?;
-        for chunk in steps.chunks(STEPS_PER_BATCH) {
-            builder.run_steps(chunk)?;
-        }
+        builder.run_in_batches(&steps)?;
         builder.finish(credentials.id, old.leader_id.term + 1)?;
 
         let dir = point.dir.clone();
@@ -275,13 +267,27 @@ fn collect_cluster_keys(
 }
 
 /// Converts the state at the restore point into the new cluster's state.
-struct RestoreBuilder<'a> {
-    founder: FoundingNode<'a>,
-    restored_state: &'a mut RebuiltState,
-    next_index: u64,
+pub(super) struct RestoreBuilder<'a> {
+    pub(super) founder: FoundingNode<'a>,
+    pub(super) restored_state: &'a mut RebuiltState,
+    pub(super) next_index: u64,
 }
 
 impl RestoreBuilder<'_> {
+    pub(super) fn raise_level(&mut self) -> Result<(), RestoreError> {
+        if self.restored_state.progress.position.level >= ClusterLevel::SUPPORTED {
+            return Ok(());
+        }
+        self.run_steps(&[Box::new(|tx| {
+            tx.raise_level(ClusterLevel::SUPPORTED);
+            Ok(())
+        })])
+    }
+
+    pub(super) fn run_in_batches(&mut self, steps: &[RecoveryStep<'_>]) -> Result<(), RestoreError> {
+        steps.chunks(STEPS_PER_BATCH).try_for_each(|batch| self.run_steps(batch))
+    }
+
     fn run_steps(&mut self, steps: &[RecoveryStep<'_>]) -> Result<(), RestoreError> {
         let kv = StateView::open(&self.restored_state.database)?;
         let mut new_cluster = NewClusterBuilder::new(self.founder, &kv, load_progress(&kv)?, self.next_index);

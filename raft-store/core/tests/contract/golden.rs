@@ -87,6 +87,7 @@ fn entries() {
             mutation::Kind::AuditErase(_) => "mutation.audit_erase",
             mutation::Kind::Forget(_) => "mutation.forget",
             mutation::Kind::AuditRemove(_) => "mutation.audit_remove",
+            mutation::Kind::AuditImport(_) => "mutation.audit_import",
         };
         assert_golden(name, &change.encode_to_vec());
     }
@@ -95,6 +96,9 @@ fn entries() {
     assert_golden("mutation.forget", &forget.encode_to_vec());
     let remove = Mutation { kind: Some(mutation::Kind::AuditRemove("r".to_owned())) };
     assert_golden("mutation.audit_remove", &remove.encode_to_vec());
+    let import = raft_store_core::wire::AuditImport { chain: "r".to_owned(), number: 1, value: vec![2] };
+    let import = Mutation { kind: Some(mutation::Kind::AuditImport(import)) };
+    assert_golden("mutation.audit_import", &import.encode_to_vec());
     let bytes = entry.encode_to_vec();
     assert_golden("entry", &bytes);
     assert_eq!(TxEntry::decode(bytes.as_slice()).unwrap(), entry);
