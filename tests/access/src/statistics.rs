@@ -17,6 +17,8 @@ const EXEMPT_EVENTS: &[(&[&str], &str)] = &[
             "message.test",
             "realm.purge",
             "realm.purged",
+            "realm.restore_begin",
+            "realm.restore_cancel",
             "restore.acknowledge",
             "settings.note_mark",
             "settings.roll_back",

@@ -21,6 +21,8 @@ use crate::protocols::{federation_key, voms};
 use crate::realms::realm;
 use crate::realms::realm_data::{OnRealmPurge, TablePurge};
 use crate::restore::restriction::{clients, extensions, groups, policies, realms, users};
+use crate::restore::single_realm::rule::TransferRule;
+use crate::restore::single_realm::{self, conversions};
 use crate::restore::table_lifecycle::{Lifecycle, OnExtract, OnRestore, OnScrub, TableLifecycle};
 use crate::restore::{hold_deadlines, keep_latest, scrub_records};
 use crate::tokens::{consent, custom_claim, keys, realm_scope, scope_policy, token};
@@ -98,7 +100,7 @@ macro_rules! tables {
 
 use OnExtract::{OmittedForGroups, OmittedForUsers, Unrelated, Written};
 use OnRealmPurge::{ByRealmName, ClusterData, RealmRecord};
-use OnRestore::{End, Hold, HoldOnRead, KeepLatest, KeepLatestBy, List, Reapply, RollBack};
+use OnRestore::{End, Hold, HoldOnRead, KeepLatest, KeepLatestBy, List, Reapply, RollBack, Transfer};
 use OnScrub::{Keep, Omit, Renew, Rewrite};
 use PersonalData::{Cursor, Expiring, ExpiringShared, NoUsers, Purged, Retained, UserRecord};
 
@@ -108,7 +110,7 @@ tables! {
     102 SIGNING_KEYS: keys::SigningKeys => NoUsers, [KeepLatestBy(keep_latest::plan_signing_keys)], Renew, Unrelated;
     // Retains the ID of the user who last changed a client's status, which no longer resolves after the deletion.
     // Contacts and links belong to the client itself.
-    103 CLIENTS: client::Clients => Retained, [Reapply, List(clients::compare_client)], Rewrite(scrub_records::scrub_client), Unrelated;
+    103 CLIENTS: client::Clients => Retained, [Reapply, List(clients::compare_client), Transfer(conversions::CLIENTS)], Rewrite(scrub_records::scrub_client), Unrelated;
     104 REVOKED_TOKENS: token::revoked_token::RevokedTokens => NoUsers, [Reapply], Omit, Unrelated;
     105 USERS: user::Users => UserRecord,
         [Reapply, List(users::compare_user), Hold(hold_deadlines::ACCOUNTS)], Rewrite(scrub_records::scrub_user), Written;
@@ -121,12 +123,12 @@ tables! {
     110 SESSIONS: session::Sessions => Purged(1, session::purge), [End], Omit, OmittedForUsers;
     111 LOGIN_FAILURES: signin::AttemptCounters => ExpiringShared, [KeepLatest], Omit, Unrelated;
     // Redeeming a link sets a password. A restore reapplies that, which invalidates all of the user's links.
-    112 ONE_TIME_LINKS: password_reset_link::OneTimeLinks => Expiring, [Reapply], Omit, Unrelated;
-    113 CODES: code::Codes => Expiring, [KeepLatest], Omit, Unrelated;
+    112 ONE_TIME_LINKS: password_reset_link::OneTimeLinks => Expiring, [Reapply, Transfer(conversions::ONE_TIME_LINKS)], Omit, Unrelated;
+    113 CODES: code::Codes => Expiring, [KeepLatest, Transfer(TransferRule::OMIT)], Omit, Unrelated;
     114 REFRESH_FAMILIES: refresh::RefreshFamilies => Purged(1, refresh::purge),
-        [Reapply, KeepLatestBy(keep_latest::plan_refresh_families)], Omit, OmittedForUsers;
+        [Reapply, KeepLatestBy(keep_latest::plan_refresh_families), Transfer(conversions::REFRESH_FAMILIES)], Omit, OmittedForUsers;
     115 CONSENTS: consent::Consents => Purged(1, consent::purge),
-        [Reapply, List(users::compare_consent)], Omit, OmittedForUsers;
+        [Reapply, List(users::compare_consent), Transfer(conversions::CONSENTS)], Omit, OmittedForUsers;
     116 SCOPE_POLICIES: scope_policy::ScopePolicies => Purged(1, scope_policy::purge),
         [List(policies::compare_scope_policy)], Rewrite(scrub_records::scrub_scope_policy), OmittedForUsers;
     117 LAST_LOGINS: signin::LastLogins => Purged(1, |tx, realm, user, _| signin::purge(tx, realm, user).map(usize::from)),
@@ -134,16 +136,16 @@ tables! {
     330 RECENT_SIGN_INS: signin::RecentSignIns => Purged(1, signin::recent::purge), [RollBack], Omit, OmittedForUsers;
     118 REALM_LOGOS: realm::Logos => NoUsers, [RollBack], Keep, Unrelated;
     119 REVOKED_GRANTS: token::RevokedGrants => NoUsers, [Reapply], Omit, Unrelated;
-    120 REJECTION_BATCHES: rejection::RejectionBatches => NoUsers, [RollBack], Omit, Unrelated, ByRealmName;
+    120 REJECTION_BATCHES: rejection::RejectionBatches => NoUsers, [RollBack, Transfer(TransferRule::STAY)], Omit, Unrelated, ByRealmName;
     121 AUDIT_KEYS: audit::AuditKeys => NoUsers, [RollBack], Omit, Unrelated, ClusterData;
-    122 AUDIT_CHECKPOINTS: audit::Checkpoints => NoUsers, [RollBack], Omit, Unrelated, ByRealmName;
-    123 AUDIT_RETENTIONS: audit::Retentions => NoUsers, [KeepLatestBy(keep_latest::plan_retentions)], Keep, Unrelated, ByRealmName;
+    122 AUDIT_CHECKPOINTS: audit::Checkpoints => NoUsers, [RollBack, Transfer(TransferRule::STAY)], Omit, Unrelated, ByRealmName;
+    123 AUDIT_RETENTIONS: audit::Retentions => NoUsers, [KeepLatestBy(keep_latest::plan_retentions), Transfer(TransferRule::WITH_AUDIT_LOG)], Keep, Unrelated, ByRealmName;
     124 GROUP_REMAINS: group::DeletedGroups => NoUsers, [RollBack], Keep, Unrelated;
     125 CLUSTER_SETTINGS: cluster_settings::LatestSettings => NoUsers, [List(realms::compare_cluster_settings)], Omit, Unrelated, ClusterData;
     126 PAST_INCARNATIONS: restore::PastIncarnations => NoUsers, [RollBack], Keep, Unrelated, ClusterData;
     127 PREVIOUS_CLUSTER_SETTINGS: cluster_settings::PreviousSettings => NoUsers, [RollBack], Omit, Unrelated, ClusterData;
     128 HELD_END_TIMES: restore::HeldEndTimes => Purged(1, restore::purge_held), [RollBack], Keep, Written;
-    129 VOS: voms::Vos => NoUsers, [List(realms::compare_vo)], Keep, Unrelated;
+    129 VOS: voms::Vos => NoUsers, [List(realms::compare_vo), Transfer(conversions::VOS)], Keep, Unrelated;
     130 VO_SIGNERS: voms::VoSigners => NoUsers, [KeepLatestBy(keep_latest::plan_vo_signers)], Omit, Unrelated;
     139 EXCHANGE_POLICIES: exchange::policy::ExchangePolicies => NoUsers,
         [List(policies::compare_exchange_policy)], Rewrite(scrub_records::scrub_exchange_policy), Unrelated;
@@ -158,7 +160,7 @@ tables! {
     140 REALM_SCOPES: realm_scope::RealmScopes => NoUsers,
         [List(policies::compare_realm_scope)], Rewrite(scrub_records::scrub_realm_scope), Unrelated;
     // Holds addresses for at most eleven days. An email in doubt is kept until an operator has decided.
-    142 OUTBOX: outbox::Outbox => ExpiringShared, [HoldOnRead(hold_deadlines::MESSAGES)], Omit, Unrelated, ByRealmName;
+    142 OUTBOX: outbox::Outbox => ExpiringShared, [HoldOnRead(hold_deadlines::MESSAGES), Transfer(conversions::OUTBOX)], Omit, Unrelated, ByRealmName;
     145 OUTBOX_CONTENTS: outbox::MessageContents => ExpiringShared, [RollBack], Omit, Unrelated, ByRealmName;
     144 ACCEPTABLE_USE_POLICIES: aup::AupDocuments => NoUsers,
         [List(policies::compare_aup)], Rewrite(scrub_records::scrub_aup), Unrelated;
@@ -167,9 +169,9 @@ tables! {
     147 REGISTRATION_REQUESTS: registration::RegistrationRequests => Purged(1, registration::purge),
         [List(users::compare_registration_request)], Omit, OmittedForUsers;
     // Holds the invited email address until the invitation is accepted or expires.
-    148 INVITATIONS: invitation::Invitations => ExpiringShared, [Reapply, List(users::compare_invitation)], Omit, OmittedForGroups;
+    148 INVITATIONS: invitation::Invitations => ExpiringShared, [Reapply, List(users::compare_invitation), Transfer(conversions::INVITATIONS)], Omit, OmittedForGroups;
     // Holds its creator's ID until it expires. A restore could otherwise undo its uses or its revocation.
-    360 INVITATION_LINKS: invitation::link::InvitationLinks => Retained, [End], Omit, OmittedForGroups;
+    360 INVITATION_LINKS: invitation::link::InvitationLinks => Retained, [End, Transfer(conversions::INVITATION_LINKS)], Omit, OmittedForGroups;
     149 GROUP_REQUESTS: group_request::GroupRequests => Purged(1, group_request::purge),
         [List(groups::compare_request)], Omit, OmittedForUsers;
     // Also refers to some members, until all have been notified that their membership expires.
@@ -182,7 +184,7 @@ tables! {
     152 EMAIL_COUNTS: email_rate_limit::EmailCounts => ExpiringShared, [RollBack], Omit, Unrelated;
     // Holds keyed hashes that recognise an erased user, and the user to search for while the erasure is in progress.
     146 ERASED_USERS: erasure::ErasedUsers => NoUsers, [KeepLatestBy(keep_latest::plan_erasures)], Omit, Unrelated;
-    156 EVENT_REMAINS: audit::RedactedEvents => NoUsers, [Reapply], Omit, Unrelated, ByRealmName;
+    156 EVENT_REMAINS: audit::RedactedEvents => NoUsers, [Reapply, Transfer(TransferRule::WITH_AUDIT_LOG)], Omit, Unrelated, ByRealmName;
     157 DAILY_STATS: stats::DailyStats => NoUsers, [RollBack], Omit, Unrelated;
     143 GRANTED_ROLES: admin_role::RoleGrants => Purged(1, |tx, realm, user, _| admin_role::purge(tx, realm, user)),
         [Reapply, Hold(hold_deadlines::ROLES)], Keep, OmittedForUsers;
@@ -191,13 +193,13 @@ tables! {
     159 PENDING_AUTHENTICATOR_APPS: factor::PendingAuthenticatorApps => Expiring, [End], Omit, Unrelated;
     160 USED_CHALLENGES: factor::UsedChallenges => NoUsers, [KeepLatest], Omit, Unrelated;
     310 TRUSTED_DEVICES: trusted_device::TrustedDevices => Purged(1, |tx, realm, user, _| trusted_device::purge(tx, realm, user)),
-        [End], Omit, OmittedForUsers;
+        [End, Transfer(conversions::TRUSTED_DEVICES)], Omit, OmittedForUsers;
     // Kept for two weeks, so that clients are also notified of a deletion.
     161 SESSION_CLIENTS: backchannel_logout::SessionClients => Expiring, [RollBack], Omit, Unrelated;
     // Holds the user whom the client expects to sign in, for at most an hour.
     162 PUSHED_REQUESTS: authorize::PushedRequests => ExpiringShared, [End], Omit, Unrelated;
     163 IDENTITY_SOURCES: identity_source::IdentitySources => NoUsers, [List(realms::compare_identity_source)], Omit, Unrelated;
-    164 SCIM_KEYS: identity_source::ScimKeys => NoUsers, [End], Omit, Unrelated;
+    164 SCIM_KEYS: identity_source::ScimKeys => NoUsers, [End, Transfer(conversions::SCIM_KEYS)], Omit, Unrelated;
     // Holds the names of some users whom the last synchronisation skipped, until the next one.
     165 SYNCHRONISATIONS: identity_source::SyncStates => ExpiringShared, [RollBack], Omit, Unrelated;
     // Holds keyed hashes and masked IDs. They outlive a user, so that a later import does not create the user again.
@@ -224,7 +226,7 @@ tables! {
     // A policy may keep a deleted user's ID, which no longer resolves. It is free text, so no scrubbed copy has it.
     178 POLICY_FILES: cedar_policies::PolicyFiles => Retained, [RollBack], Omit, Unrelated;
     179 SUBSCRIPTIONS: subscription::Subscriptions => NoUsers, [List(realms::compare_subscription)], Omit, Unrelated;
-    180 DELIVERY_CURSORS: subscription::DeliveryCursors => NoUsers, [HoldOnRead(hold_deadlines::SUBSCRIPTIONS)], Omit, Unrelated;
+    180 DELIVERY_CURSORS: subscription::DeliveryCursors => NoUsers, [HoldOnRead(hold_deadlines::SUBSCRIPTIONS), Transfer(conversions::DELIVERY_CURSORS)], Omit, Unrelated;
     // Holds the user's ID, and the service's response if it rejected the user, until the service has deleted the user
     // too.
     181 PROVISIONED_USERS: subscription::ProvisionedUsers => Retained, [KeepLatestBy(keep_latest::copy_scim_accounts)], Omit, Unrelated;
@@ -240,7 +242,7 @@ tables! {
     // Holds the ID of a role's holder until an operator applies or drops the date.
     188 HELD_ROLE_ENDS: restore::HeldRoleEnds => Retained, [RollBack], Keep, Unrelated;
     // Holds user IDs until an operator acknowledges the list.
-    189 REVERTED_RESTRICTIONS: restore::RevertedRestrictions => Retained, [RollBack], Omit, Unrelated, ByRealmName;
+    189 REVERTED_RESTRICTIONS: restore::RevertedRestrictions => Retained, [RollBack, Transfer(TransferRule::ADD)], Omit, Unrelated, ByRealmName;
     // The leader counts the queues again within seconds.
     195 QUEUE_LIMITS: outbox::QueueLimits => NoUsers, [RollBack], Omit, Unrelated, ByRealmName;
     196 INCARNATION_TAGS: restore::IncarnationTags => NoUsers, [RollBack], Keep, Unrelated, ClusterData;
@@ -258,15 +260,20 @@ tables! {
     205 CLIENT_LOGOS: client::ClientLogos => NoUsers, [RollBack], Omit, Unrelated;
     206 SIGN_IN_RULES: sign_in_rule::RuleLists => NoUsers, [List(extensions::compare_rule_list)], Omit, Unrelated;
     207 HOOKS: hook::Hooks => NoUsers, [List(extensions::compare_hook)], Omit, Unrelated;
-    208 STORED_PROXIES: user::stored_proxy::StoredProxies => Purged(1, user::stored_proxy::purge), [End], Omit, OmittedForUsers;
+    208 STORED_PROXIES: user::stored_proxy::StoredProxies => Purged(1, user::stored_proxy::purge), [End, Transfer(conversions::STORED_PROXIES)], Omit, OmittedForUsers;
     209 CERTIFICATE_REQUESTS: certificate_request::CertificateRequests => Purged(1, certificate_request::purge),
-        [KeepLatestBy(keep_latest::drop_decided_certificate_requests)], Omit, OmittedForUsers;
+        [KeepLatestBy(keep_latest::drop_decided_certificate_requests), Transfer(conversions::CERTIFICATE_REQUESTS)], Omit, OmittedForUsers;
     320 CLIENT_USES: client_use::ClientUses => Purged(1, client_use::purge), [RollBack], Omit, OmittedForUsers;
     321 DELETION_REQUESTS: deletion_request::DeletionRequests => Purged(1, deletion_request::purge),
         [KeepLatestBy(keep_latest::copy_deletion_requests)], Omit, OmittedForUsers;
+    500 REALM_RESTORES: single_realm::RealmRestores => NoUsers, [RollBack, Transfer(TransferRule::STAY)], Omit, Unrelated;
+    // Sealed, and stored only while the realm is out of service, when no user can be deleted.
+    501 STAGED_BATCHES: single_realm::StagedBatches => NoUsers, [RollBack, Transfer(TransferRule::STAY)], Omit, Unrelated;
+    502 RESTORED_HISTORIES: single_realm::RestoredHistories => NoUsers,
+        [RollBack, Transfer(TransferRule::WITH_AUDIT_LOG)], Omit, Unrelated;
     // Holds hashes of the IDs and IP addresses in audit events. An erasure removes them when it redacts the events.
-    400 AUDIT_INDEX: audit::IndexEntries => NoUsers, [RollBack], Omit, Unrelated, ByRealmName;
-    401 AUDIT_INDEX_RANGES: audit::IndexedRanges => NoUsers, [RollBack], Omit, Unrelated, ByRealmName;
+    400 AUDIT_INDEX: audit::IndexEntries => NoUsers, [RollBack, Transfer(TransferRule::STAY)], Omit, Unrelated, ByRealmName;
+    401 AUDIT_INDEX_RANGES: audit::IndexedRanges => NoUsers, [RollBack, Transfer(TransferRule::STAY)], Omit, Unrelated, ByRealmName;
 }
 
 /// Returns the indexes that were added to tables which already had records.

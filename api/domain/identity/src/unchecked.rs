@@ -165,6 +165,14 @@ pub fn is_pre_restore(read: &impl Read, written: Revision) -> Result<bool, Abort
     crate::restore::is_pre_restore(read, written)
 }
 
+/// Returns when a realm was last restored or moved, alone or with its cluster.
+///
+/// # Errors
+/// When storage fails.
+pub fn restored_at(read: &impl Read, realm: &RealmId) -> Result<Option<raft_store_core::Timestamp>, AbortError> {
+    crate::restore::restored_at(read, realm)
+}
+
 /// Administrative role lookups.
 pub mod role {
     pub use crate::users::admin_role::effective::{

@@ -91,7 +91,9 @@ async fn look_up_with_staleness(
         let max_age = services.staleness_hints.record(authenticated.1.stored());
         let lookup = look_up_token(services, view, &authenticated, token)?;
         let needs_current_state = match &lookup {
-            Ok(TokenLookup::Local(introspection)) => introspection.needs_current_state(token, view.revision()),
+            Ok(TokenLookup::Local(introspection)) => {
+                introspection.needs_current_state(token, authenticated.0.row.to_token_revision(view.revision()))
+            }
             Ok(TokenLookup::Foreign(..)) | Err(_) => true,
         };
         Ok((lookup, if needs_current_state { Duration::ZERO } else { max_age }))

@@ -11,6 +11,9 @@ use crate::error::{ErrorFormat, HttpRequestError, OAuthError};
 use crate::incoming::Rejection;
 use crate::services::Services;
 
+/// The time after which clients should repeat a request to a realm that is being restored.
+const RESTORE_RETRY_AFTER: std::time::Duration = std::time::Duration::from_secs(10);
+
 /// Returns the request's host.
 ///
 /// # Errors
@@ -77,6 +80,9 @@ pub async fn resolve_realm(
             services.realms_by_host.insert(host, realm.clone(), found.revision);
             return Ok(realm);
         }
+    }
+    if services.store.view(&request, Freshness::Local, |view| realm::is_host_restoring(view, &host)).await?.value {
+        return Err(StoreError::Unavailable { retry_after: RESTORE_RETRY_AFTER }.into());
     }
     Err(HttpRequestError::Misdirected.into())
 }

@@ -1,5 +1,6 @@
 //! Backup and restore, and the other steps that check the realm as a whole.
 
+use woad_identity::realms::realm::SETTLE_MS;
 use woad_identity::restore::{self, HeldEndTimes, HeldRoleEnds};
 
 use super::Performer::{Administrator, OnlyOperator};
@@ -13,6 +14,8 @@ use crate::world::World;
 pub(super) const OPERATIONS: &[Operation] = &[
     Operation::new("rehearse a restore", OnlyOperator, 6, |world, call| restore_backup(&mut world.fork(), call)),
     Operation::new("restore the backup", OnlyOperator, 2, restore_backup).with_effect(Effect::Restore),
+    Operation::new("restore the realm alone", OnlyOperator, 2, restore_realm).with_effect(Effect::Restore),
+    Operation::new("move the realm to a new cluster", OnlyOperator, 2, move_realm).with_effect(Effect::Restore),
     Operation::new("<apply|drop> a held end time", Administrator, 2, |world, call| {
         let key = world.latest::<HeldEndTimes>(|_| true)?.key;
         match call.word(0) {
@@ -47,6 +50,31 @@ fn restore_backup(world: &mut World, call: &Call<'_>) -> StepResult {
     world.backup = Some(world.snapshot());
     if call.checking == Checking::On {
         checks::check_restore(call.facts, &world.read(Facts::load), &listed)?;
+    }
+    Ok(())
+}
+
+/// Restores the realm into its running cluster, and then backs up that cluster.
+fn restore_realm(world: &mut World, call: &Call<'_>) -> StepResult {
+    // Whatever expires while the realm is out of service does so in the last state too.
+    let last = Facts { now: world.now() + SETTLE_MS, ..call.facts.clone() };
+    let listed = world.restore_realm(&*require(world.backup.clone(), "backup")?)?;
+    world.backup = Some(world.snapshot());
+    if call.checking == Checking::On {
+        checks::check_restore(&last, &world.read(Facts::load), &listed)?;
+    }
+    Ok(())
+}
+
+/// Moves the realm, which must change no decision, and then backs up the new cluster.
+fn move_realm(world: &mut World, call: &Call<'_>) -> StepResult {
+    let before = world.read(Facts::load);
+    world.move_realm()?;
+    world.backup = Some(world.snapshot());
+    if call.checking == Checking::On {
+        let after = world.read(Facts::load);
+        checks::check_restore(&before, &after, &[])?;
+        checks::check_restore(&after, &before, &[])?;
     }
     Ok(())
 }

@@ -159,7 +159,8 @@ pub fn define(
         }
         _ => {}
     }
-    let created_revision = old.as_ref().map_or(tx.revision().0, |old| old.created_revision);
+    let current = woad_identity::realms::realm::token_revision(tx, realm)?;
+    let created_revision = old.as_ref().map_or(current, |old| old.created_revision);
     let new = RoleDefinition {
         created_revision,
         description: fields.description.clone(),

@@ -61,6 +61,7 @@ pub fn validate_link(
         read.marker::<UserNotBefore>(&(realm.clone(), change.user_id))?.max(read.marker::<RealmNotBefore>(realm)?);
     let is_valid = newest == Some(revision.0)
         && not_before.is_none_or(|not_before| revision >= not_before)
+        && woad_identity::unchecked::restored_at(read, realm)?.is_none_or(|restored| verified.issued_ms >= restored.0)
         && incarnation_of(revision) == incarnation_of(read.revision());
     Ok(is_valid.then_some(change))
 }

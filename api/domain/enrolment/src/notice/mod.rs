@@ -78,7 +78,9 @@ pub fn find_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Option<
     // A trial restore must not send notices about events from before the restore.
     let incarnation = incarnation_of(view.revision());
     let is_recent = |event: &StoredEvent| {
-        event.timestamp.plus_ms(MAX_EVENT_AGE_MS) > view.now() && incarnation_of(event.index) == incarnation
+        event.timestamp.plus_ms(MAX_EVENT_AGE_MS) > view.now()
+            && incarnation_of(event.index) == incarnation
+            && !realm.row.is_event_pre_restore(event.number)
     };
     let is_new = |event: &&StoredEvent| event.number > last && is_recent(event);
     for event in events.iter().filter(is_new) {

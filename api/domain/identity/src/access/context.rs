@@ -59,7 +59,7 @@ impl AccessContext {
         Ok(match &caller.credential {
             CallerCredential::Operator => Self::Operator,
             CallerCredential::Session(..) | CallerCredential::UserView(..) | CallerCredential::Inviter(_)
-                if realm::is_deleted(read, realm)? =>
+                if realm::is_out_of_service(read, realm)? =>
             {
                 return Err(invalid_credential());
             }

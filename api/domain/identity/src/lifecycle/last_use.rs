@@ -90,7 +90,7 @@ pub fn get(read: &impl Read, realm: &RealmId, key: TimestampKey) -> Result<Optio
 /// # Errors
 /// When storage fails.
 pub fn tracked_since(read: &impl Read, realm: &RealmId, key: TimestampKey) -> Result<Timestamp, AbortError> {
-    let since = [get(read, realm, key)?, restore::restored_at(read)?];
+    let since = [get(read, realm, key)?, restore::restored_at(read, realm)?];
     Ok(since.into_iter().flatten().max().unwrap_or(Timestamp(0)))
 }
 

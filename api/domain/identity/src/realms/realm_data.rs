@@ -44,6 +44,11 @@ impl TablePurge {
         }
     }
 
+    /// Returns whether the table's records belong to realms. The table of realms does not count.
+    pub(crate) const fn holds_realm_data(&self) -> bool {
+        self.delete_first.is_some()
+    }
+
     fn realm_sets(&self) -> impl Iterator<Item = SetId> + use<> {
         self.sets
             .iter()
@@ -64,6 +69,27 @@ pub struct RemovalCursor {
     empty_tables: usize,
 }
 
+/// Removes the next batch of a realm's records from the tables for whose position in [`REALM_PURGES`] `is_selected`
+/// returns true. Returns the cursor for the next step, or `None` if no record is left.
+pub(crate) fn remove_next_records(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    cursor: RemovalCursor,
+    is_selected: impl Fn(usize) -> bool,
+) -> Result<Option<RemovalCursor>, AbortError> {
+    let tables = REALM_PURGES.iter().enumerate();
+    // The tables before the cursor are checked again last, in case a late write has added to them.
+    for (number, table) in tables.clone().skip(cursor.empty_tables).chain(tables.take(cursor.empty_tables)) {
+        if let Some(delete_first) = table.delete_first
+            && is_selected(number)
+            && delete_first(tx, realm)? > 0
+        {
+            return Ok(Some(RemovalCursor { empty_tables: number }));
+        }
+    }
+    Ok(None)
+}
+
 /// Removes the next batch of a realm's data, other than its record in the table of realms. Returns the cursor for the
 /// next step, or `None` if nothing is left in the transaction's view, in which case nothing is written.
 ///
@@ -73,14 +99,8 @@ pub(crate) fn remove_next(
     realm: &RealmId,
     cursor: RemovalCursor,
 ) -> Result<Option<RemovalCursor>, AbortError> {
-    let tables = REALM_PURGES.iter().enumerate();
-    // The tables before the cursor are checked again last, in case a late write has added to them.
-    for (number, table) in tables.clone().skip(cursor.empty_tables).chain(tables.take(cursor.empty_tables)) {
-        if let Some(delete_first) = table.delete_first
-            && delete_first(tx, realm)? > 0
-        {
-            return Ok(Some(RemovalCursor { empty_tables: number }));
-        }
+    if let Some(next) = remove_next_records(tx, realm, cursor, |_| true)? {
+        return Ok(Some(next));
     }
     for set in REALM_PURGES.iter().flat_map(TablePurge::realm_sets) {
         if tx.forget_first_epochs(set, realm)? > 0 {

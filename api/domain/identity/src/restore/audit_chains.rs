@@ -6,12 +6,15 @@ use raft_store_core::{AbortError, AuditChain, View};
 use super::collect_revocations::{RawAuditEvent, collect_revocations};
 use super::deleted_realms::list_intact;
 use super::revocation::Revocations;
+use super::single_realm::{is_event_undone, list_reapplied_events};
 use crate::events::audit;
+use crate::ids::RealmId;
 
 /// The number of audit events read at a time.
 const PAGE_SIZE: usize = 1000;
 
-/// Returns the events of one chain after the restore point, and whether some of them have been pruned.
+/// Returns the events of one chain after the restore point, and whether they fail to explain the last state: some have
+/// been pruned, or the realm has since been restored to an earlier point.
 pub(super) fn load_events(
     restore_point: &View<'_>,
     last: &View<'_>,
@@ -30,7 +33,13 @@ pub(super) fn load_events(
         next = newest.number + 1;
         events.extend(page);
     }
-    Ok((events, kept_after > from))
+    let mut is_incomplete = kept_after > from;
+    if let Ok(realm) = RealmId::parse(name) {
+        let reapplied = list_reapplied_events(last, &realm)?;
+        events.retain(|event| !reapplied.iter().any(|numbers| numbers.contains(&event.number)));
+        is_incomplete |= is_event_undone(last, &realm, from)?;
+    }
+    Ok((events, is_incomplete))
 }
 
 /// Runs [`collect_revocations`] on the audit chains of the cluster and of each realm that exists at the restore

@@ -248,7 +248,8 @@ impl<'a> RevocationCollector<'a> {
             }
             // Tokens issued after the restore point are revoked anyway.
             RevocationTarget::Token(jti) => {
-                Jti::parse(jti).is_ok_and(|jti| jti.revision <= restore_point_view.revision())
+                let point = realm::token_revision(restore_point_view, realm)?;
+                Jti::parse(jti).is_ok_and(|jti| jti.revision.0 <= point)
                     && last.get::<RevokedTokens>(&(realm.clone(), jti.clone()))?.is_some()
             }
             RevocationTarget::Role(target) => {

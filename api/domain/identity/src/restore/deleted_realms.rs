@@ -21,7 +21,8 @@ const PURGED_HEADING: &str = "purged realms";
 pub struct DeletedRealm {
     /// The realm's ID.
     pub id: RealmId,
-    /// Whether it was in service and then purged after the restore point, so that its later changes are unknown.
+    /// Whether it was purged after the restore point, or is being replaced in either state, so that its later changes
+    /// are unknown.
     pub was_purged: bool,
 }
 
@@ -50,12 +51,12 @@ impl DeletedRealm {
     }
 }
 
-/// Returns a realm's record in the last state, unless its purge has begun there or another realm has taken its ID.
-fn find_in_last_state(
+/// Returns a realm's record in the last state, unless its data is incomplete there or another realm has taken its ID.
+pub(super) fn find_in_last_state(
     last: &View<'_>,
     restored: &StoredRecord<Realms>,
 ) -> Result<Option<StoredRecord<Realms>>, AbortError> {
-    Ok(realm::get_recoverable(last, &restored.key)?.filter(|later| later.row.created_ms == restored.row.created_ms))
+    Ok(realm::get_recoverable(last, &restored.key)?.filter(|later| later.row.is_same_realm(&restored.row)))
 }
 
 /// Lists the realms at the restore point, deleted or not, whose data is complete in both states. Only for these may a
@@ -70,12 +71,13 @@ pub(super) fn list_intact(restore_point: &View<'_>, last: &View<'_>) -> Result<V
     Ok(intact)
 }
 
-/// Returns the IDs under which a purge has removed records from either state, so that the two cannot be compared.
+/// Returns the IDs under which a purge or a realm's restore has removed records from either state, so that the two
+/// cannot be compared.
 pub(super) fn list_purged(restore_point: &View<'_>, last: &View<'_>) -> Result<BTreeSet<RealmId>, AbortError> {
-    let mut purged: BTreeSet<RealmId> =
-        realm::list_deleted(last)?.into_iter().filter(|later| later.row.is_purging()).map(|later| later.key).collect();
+    let incomplete = realm::list_out_of_service(last)?.into_iter().filter(|later| later.row.is_incomplete());
+    let mut purged: BTreeSet<RealmId> = incomplete.map(|later| later.key).collect();
     for restored in restore_point.all::<realm::AllRealms>(&())? {
-        if restored.row.is_purging() || find_in_last_state(last, &restored)?.is_none() {
+        if restored.row.is_incomplete() || find_in_last_state(last, &restored)?.is_none() {
             purged.insert(restored.key);
         }
     }
@@ -101,5 +103,9 @@ pub(super) fn list_deleted(restore_point: &View<'_>, last: &View<'_>) -> Result<
             deleted.push(DeletedRealm { id: restored.key, was_purged });
         }
     }
+    // The restore of a single realm continues too, and deletes the realm when it has finished.
+    let replaced = realm::list_out_of_service(restore_point)?.into_iter();
+    let replaced = replaced.filter(|restored| restored.row.restore_stage() == realm::RestoreStage::Replacing);
+    deleted.extend(replaced.map(|restored| DeletedRealm { id: restored.key, was_purged: true }));
     Ok(deleted)
 }

@@ -94,10 +94,10 @@ pub fn build_inventory(view: &View<'_>) -> Result<Inventory, AbortError> {
     Ok(report)
 }
 
-/// Returns the next page without the records of realms that are being purged, whose references may be broken.
+/// Returns the next page without the records of realms that are being purged or replaced, whose references may be broken.
 fn next_page<T: Table>(scan: &mut PagedScan<T>, view: &View<'_>) -> Result<Option<Vec<StoredRecord<T>>>, AbortError> {
     let Some(mut page) = scan.next_page(view)? else { return Ok(None) };
-    for purging in realm::list_deleted(view)?.iter().filter(|deleted| deleted.row.is_purging()) {
+    for purging in realm::list_out_of_service(view)?.iter().filter(|realm| realm.row.is_incomplete()) {
         page.retain(|record| realm_of(&record.key.to_bytes()).as_ref() != Some(&purging.key));
     }
     Ok(Some(page))

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, AuditChain, Key as _, Read as _, Table, View};
 
-use super::deleted_realms::list_intact;
+use super::deleted_realms::{find_in_last_state, list_intact};
 use super::diff::{for_each_change, realm_of};
 use super::refresh_tokens::{UsedFamilyScanner, copy_refresh_families};
 use super::retention::keep_longer_retention;
@@ -15,6 +15,7 @@ use crate::ids::RealmId;
 use crate::lifecycle::certificate_request::CertificateRequests;
 use crate::lifecycle::deletion_request::DeletionRequests;
 use crate::lifecycle::erasure;
+use crate::protocols::oauth::refresh::RefreshFamilies;
 use crate::users::user;
 
 /// The number of records that one transaction writes. Each record uses a few of the mutations that a transaction may
@@ -161,6 +162,21 @@ pub(crate) fn plan_refresh_families<'a>(restore_point: &View<'_>, last: &'a View
     let mut steps = Vec::<RestoreStep<'a>>::new();
     while let Some(keys) = families.next_step()? {
         steps.push(Box::new(move |tx| copy_refresh_families(tx, last, &keys).map(drop)));
+    }
+    // A restore of the realm alone may have dropped a family after its token was replaced.
+    let mut restored_alone = BTreeSet::new();
+    for realm in list_intact(restore_point, last)? {
+        if find_in_last_state(last, &realm)?.is_some_and(|later| later.row.restore_mark != realm.row.restore_mark) {
+            restored_alone.insert(realm.key);
+        }
+    }
+    if !restored_alone.is_empty() {
+        for_each_change::<RefreshFamilies>(restore_point, last, |change| {
+            if change.after.is_none() && restored_alone.contains(&change.key.0) {
+                steps.push(Box::new(move |tx| tx.delete::<RefreshFamilies>(&change.key).map(drop)));
+            }
+            Ok(())
+        })?;
     }
     Ok(steps)
 }

@@ -141,10 +141,11 @@ pub(super) fn find_losses(
         }
         Ok(())
     })?;
+    let token_revision = crate::realms::realm::token_revision(restore_point, realm)?;
     for_each_record::<RevokedTokens>(last, realm, |StoredRecord { key, .. }| {
         // Tokens issued after the restore point are revoked anyway.
         if restore_point.get::<RevokedTokens>(&key)?.is_none()
-            && Jti::parse(&key.1).is_ok_and(|jti| Some(jti.revision) <= point)
+            && Jti::parse(&key.1).is_ok_and(|jti| jti.revision.0 <= token_revision)
         {
             losses.push(lost_access(RevocationKind::AccessToken, RevocationTarget::Token(key.1)));
         }

@@ -111,6 +111,12 @@ impl RestorePlan {
         for realm in realm::list_recoverable(restore_point)? {
             steps.push(Box::new(move |tx| record_in_realm(tx, &realm.key, restored)));
         }
+        for intact in deleted_realms::list_intact(restore_point, last)? {
+            let latest = deleted_realms::find_in_last_state(last, &intact)?.and_then(|later| later.row.restore_mark);
+            if let Some(latest) = latest.filter(|latest| Some(*latest) != intact.row.restore_mark) {
+                steps.push(Box::new(move |tx| realm::keep_token_revisions(tx, &intact.key, latest)));
+            }
+        }
         for action in LIFECYCLES.iter().flat_map(|table| table.on_restore()) {
             if let RestoreAction::KeepLatest(planner) = action {
                 steps.extend(planner(restore_point, last)?);

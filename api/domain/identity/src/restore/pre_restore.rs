@@ -2,10 +2,12 @@
 
 use raft_store_core::{AbortError, ClusterLevel, Read, Revision, Table, TableId, Timestamp};
 
+use crate::ids::RealmId;
+use crate::realms::realm::Realms;
 use crate::tables;
 
 /// The revisions of incarnation n are between n × 2⁴⁴ and (n + 1) × 2⁴⁴.
-const INCARNATION_SHIFT: u32 = 44;
+pub(crate) const INCARNATION_SHIFT: u32 = 44;
 
 /// Returns the incarnation of the cluster that a revision belongs to.
 #[must_use]
@@ -70,10 +72,13 @@ fn find_past_incarnation(read: &impl Read, issued: Revision) -> Result<Option<Pa
     Ok(read.get::<PastIncarnations>(&incarnation)?.map(|stored| stored.row))
 }
 
-/// Returns when the current incarnation began, if a restore began it. Usage before that time is unknown.
-pub(crate) fn restored_at(read: &impl Read) -> Result<Option<Timestamp>, AbortError> {
-    let Some(previous_incarnation) = incarnation_of(read.revision()).checked_sub(1) else { return Ok(None) };
-    Ok(read.get::<PastIncarnations>(&previous_incarnation)?.map(|stored| Timestamp(stored.row.restored_ms)))
+/// Returns when a realm was last restored or moved, alone or by the restore that began the current incarnation. Usage
+/// before that time is unknown.
+pub(crate) fn restored_at(read: &impl Read, realm: &RealmId) -> Result<Option<Timestamp>, AbortError> {
+    let previous = incarnation_of(read.revision()).checked_sub(1);
+    let with_cluster = previous.map(|previous| read.get::<PastIncarnations>(&previous)).transpose()?.flatten();
+    let alone = read.get::<Realms>(realm)?.and_then(|stored| stored.row.restore_mark).map(|mark| mark.restored_ms);
+    Ok(with_cluster.map(|stored| stored.row.restored_ms).max(alone).map(Timestamp))
 }
 
 /// Returns whether the current incarnation retains the revision `issued`: the state from which a token or similar was

@@ -8,6 +8,7 @@ use super::hold_deadlines::HoldRule;
 use super::keep_latest;
 use super::restriction::{AccessReduction, Restriction, StateComparison};
 use super::scrub::{self, Rewriter};
+use super::single_realm::rule::{TableTransfer, TransferRule};
 use crate::ids::RealmId;
 use crate::tables::PersonalData;
 
@@ -42,6 +43,9 @@ pub(crate) enum OnRestore<T: Table> {
     HoldOnRead(&'static str),
     /// Records are invalidated by the code that reads the table, which rejects those from before a restore.
     End,
+    /// The rule by which the records are then carried into a running cluster, if only their realm is restored. It is
+    /// needed if their meaning depends on a revision.
+    Transfer(TransferRule<T>),
 }
 
 /// The action of `woad restore --scrub` on a table.
@@ -126,6 +130,7 @@ pub(crate) trait TableLifecycle {
     fn indexes(&self) -> &'static [IndexId];
     fn sets(&self) -> &'static [SetId];
     fn on_restore(&self) -> Vec<RestoreAction>;
+    fn transfer(&self) -> Box<dyn TableTransfer>;
     fn on_scrub(&self) -> ScrubAction;
     fn on_extract(&self) -> OnExtract;
     /// Returns whether the table has a live record, in one realm or in any.
@@ -155,7 +160,9 @@ impl<T: Table> TableLifecycle for Lifecycle<T> {
 
     fn on_restore(&self) -> Vec<RestoreAction> {
         let to_restore_action = |action: &OnRestore<T>| match action {
-            OnRestore::RollBack | OnRestore::Reapply | OnRestore::List(_) => RestoreAction::RollBack,
+            OnRestore::RollBack | OnRestore::Reapply | OnRestore::List(_) | OnRestore::Transfer(_) => {
+                RestoreAction::RollBack
+            }
             OnRestore::KeepLatest => RestoreAction::KeepLatest(keep_latest::copy_records::<T>),
             OnRestore::KeepLatestBy(planner) => RestoreAction::KeepLatest(*planner),
             OnRestore::Hold(rule) => RestoreAction::Hold(*rule),
@@ -163,6 +170,15 @@ impl<T: Table> TableLifecycle for Lifecycle<T> {
             OnRestore::End => RestoreAction::End,
         };
         self.restore.iter().map(to_restore_action).collect()
+    }
+
+    fn transfer(&self) -> Box<dyn TableTransfer> {
+        let is_ended = self.restore.iter().any(|action| matches!(action, OnRestore::End));
+        let declared = self.restore.iter().find_map(|action| match action {
+            OnRestore::Transfer(rule) => Some(*rule),
+            _ => None,
+        });
+        Box::new(declared.unwrap_or(if is_ended { TransferRule::OMIT } else { TransferRule::COPY }))
     }
 
     fn on_scrub(&self) -> ScrubAction {

@@ -192,7 +192,7 @@ impl BearerCall {
             };
             let verified = VerifiedBearer::verify(services, view, &realm, text, audience_rule)?;
             let max_age = match &verified {
-                Ok(bearer) if accepts_staleness && bearer.token.jti.revision <= view.revision() => {
+                Ok(bearer) if accepts_staleness && bearer.token.revision <= Some(view.revision()) => {
                     services.staleness_hints.record(&bearer.client)
                 }
                 _ => Duration::ZERO,

@@ -181,6 +181,7 @@ pub(super) const EVENT_MESSAGES: &[(&str, &str, &[MessageArg])] = &[
     ("realm.set_issuer", "audit-realm-set-issuer", &[]),
     ("realm.retire_issuer", "audit-realm-retire-issuer", &[]),
     ("realm.delete", "audit-realm-delete", &[]),
+    ("realm.move", "audit-realm-move", &[]),
     ("realm.recover", "audit-realm-recover", &[]),
     ("letter.set", "audit-email-template-set", &[Text("")]),
     ("letter.reset", "audit-email-template-reset", &[Text("")]),

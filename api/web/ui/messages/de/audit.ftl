@@ -143,6 +143,7 @@ audit-realm-create = Die Organisation wurde eingerichtet
 audit-realm-set-issuer = Die Issuer-URL der Organisation wurde geändert
 audit-realm-retire-issuer = Eine frühere Issuer-URL der Organisation wurde außer Betrieb genommen
 audit-realm-delete = Die Organisation wurde gelöscht
+audit-realm-move = Die Organisation wurde in diesen Cluster verschoben
 audit-realm-recover = Die gelöschte Organisation wurde wiederhergestellt
 audit-realm-restore = Die Organisation wurde aus einem Backup wiederhergestellt
 audit-realm-update = Die Einstellungen wurden geändert

@@ -143,6 +143,7 @@ audit-realm-create = The organisation was set up
 audit-realm-set-issuer = The issuer URL of the organisation was changed
 audit-realm-retire-issuer = A previous issuer URL of the organisation was retired
 audit-realm-delete = The organisation was deleted
+audit-realm-move = The organisation was moved to this cluster
 audit-realm-recover = The deleted organisation was recovered
 audit-realm-restore = The organisation was restored from a backup
 audit-realm-update = The settings were changed

@@ -143,6 +143,7 @@ audit-realm-create = L’organisation a été créée
 audit-realm-set-issuer = L’URL de l’émetteur de l’organisation a été modifiée
 audit-realm-retire-issuer = Une ancienne URL de l’émetteur de l’organisation a été retirée
 audit-realm-delete = L’organisation a été supprimée
+audit-realm-move = L’organisation a été déplacée vers ce cluster
 audit-realm-recover = L’organisation supprimée a été récupérée
 audit-realm-restore = L’organisation a été restaurée à partir d’une sauvegarde
 audit-realm-update = Les réglages ont été modifiés

@@ -143,6 +143,7 @@ audit-realm-create = L’organizzazione è stata creata
 audit-realm-set-issuer = L’URL dell’emittente dell’organizzazione è stato modificato
 audit-realm-retire-issuer = Un URL precedente dell’emittente dell’organizzazione è stato ritirato
 audit-realm-delete = L’organizzazione è stata eliminata
+audit-realm-move = L’organizzazione è stata spostata in questo cluster
 audit-realm-recover = L’organizzazione eliminata è stata recuperata
 audit-realm-restore = L’organizzazione è stata ripristinata da un backup
 audit-realm-update = Le impostazioni sono state modificate

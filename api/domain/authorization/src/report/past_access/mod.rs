@@ -7,10 +7,13 @@ mod replay;
 #[cfg(test)]
 mod tests;
 
+use std::ops::RangeInclusive;
+
 use raft_store_core::audit::StoredEvent;
 use raft_store_core::{AbortError, AuditChain, Timestamp, View};
 use woad_identity::RealmId;
 use woad_identity::events::audit;
+use woad_identity::restore::single_realm::list_undone_events;
 
 use self::relevant_events::{RelevantEvents, SearchProgress};
 use self::replay::ReplayedState;
@@ -43,6 +46,8 @@ struct PastAccessReport {
     filter: AccessFilter,
     time_ms: u64,
     state: ReplayedState,
+    /// The events that a restore of the realm had undone by that time.
+    undone_events: Vec<RangeInclusive<u64>>,
 }
 
 impl PastAccessReport {
@@ -56,7 +61,8 @@ impl PastAccessReport {
 
     fn replay(&mut self, events: &[StoredEvent], table: &mut ReportTable) {
         for event in events {
-            if !self.state.replay_event(event) {
+            let is_undone = self.undone_events.iter().any(|numbers| numbers.contains(&event.number));
+            if !is_undone && !self.state.replay_event(event) {
                 table.missing = table.missing.or(Some(ERASED));
             }
         }
@@ -73,6 +79,7 @@ impl PastAccessReport {
         if !matches!(phase, ReportPhase::Rows) && view.audit_base(chain.name())?.head.count > 0 {
             table.missing = Some(PRUNED);
         }
+        self.undone_events = list_undone_events(view, realm, self.time_ms)?;
         Ok(Some(match phase {
             ReportPhase::Start => self.start(view, &chain)?,
             ReportPhase::Search(mut search) => match search.step(view, &chain)? {
@@ -113,7 +120,7 @@ pub(super) fn build_step(filter: AccessFilter, time_ms: u64) -> ReportStep {
 }
 
 fn build_step_from(first: ReportPhase, filter: AccessFilter, time_ms: u64) -> ReportStep {
-    let mut report = PastAccessReport { filter, time_ms, state: ReplayedState::default() };
+    let mut report = PastAccessReport { filter, time_ms, state: ReplayedState::default(), undone_events: Vec::new() };
     let mut phase = Some(first);
     Box::new(move |view, realm, table| {
         // This report cannot be resumed from a cursor.

@@ -266,7 +266,7 @@ pub fn authenticate_once(
         return Ok(Err(error.into()));
     }
     // Assertions from before a restore are rejected, because the record of their use may have been lost.
-    if restore::restored_at(tx)?.is_some_and(|restored_at| assertion.earliest_use() < restored_at) {
+    if restore::restored_at(tx, &realm.key)?.is_some_and(|restored_at| assertion.earliest_use() < restored_at) {
         return Ok(Err(AssertionError::BeforeRestore.into()));
     }
     if !used_assertion::mark_used(tx, &realm.key, stored.client_id().as_str(), assertion.jti(), assertion.expires_at())?

@@ -64,13 +64,30 @@ pub(super) fn validate_added_origins(
     if id.as_str().contains(['/', '\\', '?', '#', '%']) {
         return Ok(Err("needs a client ID without /, \\, ?, # or %, because the proxy sends the ID in a URL's path"));
     }
-    let hosts: Vec<String> = realm::list_recoverable(read)?.into_iter().flat_map(|realm| realm.row.hosts).collect();
+    let hosts: Vec<String> = read.all::<realm::AllRealms>(&())?.into_iter().flat_map(|realm| realm.row.hosts).collect();
     if added.iter().any(|origin| is_on_any_host(origin, &hosts)) {
         return Ok(Err(
             "must not use a host name of any realm, because the application would receive its session cookie",
         ));
     }
     Ok(Ok(()))
+}
+
+/// Describes an origin of an imported client that is on a host of another realm.
+pub(crate) fn find_host_conflict(
+    read: &impl Read,
+    (own_realm, id): &(RealmId, ClientId),
+    row: &Client,
+) -> Result<Option<String>, AbortError> {
+    for origin in &row.forward_auth_origins {
+        let realms = read.all::<realm::AllRealms>(&())?;
+        if let Some(other) =
+            realms.iter().find(|other| other.key != *own_realm && is_on_any_host(origin, &other.row.hosts))
+        {
+            return Ok(Some(format!("the origin {origin} of the client {id} is on a host of the realm {}", other.key)));
+        }
+    }
+    Ok(None)
 }
 
 /// An application behind forward authentication runs on a host that a realm is to use.

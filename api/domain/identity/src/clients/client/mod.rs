@@ -87,8 +87,8 @@ pub use field_enums::{
     AssertionAlg, AuthMethod, CertificateName, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType, SupportedGrant,
 };
 pub use field_validators::MAX_STALENESS_SECONDS;
-pub(crate) use forward_auth::find_origin_conflict;
 pub use forward_auth::{FORWARD_AUTH_CALLBACK_PATH, OriginConflictError, is_forward_auth_origin};
+pub(crate) use forward_auth::{find_host_conflict, find_origin_conflict};
 pub use home_page::ClientsWithHomePage;
 pub(crate) use home_page::list_with_home_page;
 pub use indigo_format::{ClientObject, to_object};

@@ -114,7 +114,8 @@ pub fn set(
         Err(error) => return fail(error),
     };
     let existing = record::get(tx, &realm.key, name)?;
-    row.created_revision = existing.as_ref().map_or(tx.revision().0, |old| old.created_revision);
+    row.created_revision =
+        existing.as_ref().map_or(realm.row.to_token_revision(tx.revision()), |old| old.created_revision);
     match existing {
         Some(old) if old == row => return Ok(TxDecision::NoWrite(Ok(row))),
         None if tx.count_bound::<WorkloadIssuersOfRealm>(&realm.key)? >= MAX_WORKLOAD_ISSUERS => {

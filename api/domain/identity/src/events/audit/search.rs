@@ -126,14 +126,17 @@ pub(crate) fn search_chain(
     Ok(AuditSearchPage { events, next })
 }
 
-/// Returns the revision of a chain's last event before a time, or zero if no such event is retained.
+/// Returns the revision of a realm's last event before a time, or zero if no such event is retained or it may have been
+/// written by another cluster.
 pub(crate) fn revision_before(
     view: &View<'_>,
-    chain: &str,
+    realm: &raft_store_core::StoredRecord<crate::realms::realm::Realms>,
     time: Timestamp,
 ) -> Result<raft_store_core::Revision, AbortError> {
+    let chain = realm.key.as_str();
     let last = first_event_at(view, chain, time)? - 1;
     let event = view.audit_events(chain, last, 1)?.pop().filter(|event| event.number == last);
+    let event = event.filter(|event| !realm.row.is_event_pre_restore(event.number));
     Ok(event.map_or(raft_store_core::Revision(0), |event| event.index))
 }
 

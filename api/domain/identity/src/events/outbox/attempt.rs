@@ -1,6 +1,6 @@
 //! Delivery attempts, from claiming a message to recording the outcome.
 
-use raft_store_core::{AbortError, Read as _, Timestamp, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, Timestamp, Tx, TxDecision};
 
 use super::deleted_realms::is_realm_deleted;
 use super::record::{
@@ -180,6 +180,22 @@ fn settle(tx: &mut Tx<'_>, mut stored: StoredMessage, outcome: DeliveryOutcome) 
             requeue(tx, stored, now)
         }
     }
+}
+
+/// Returns a message for the cluster that imports its realm: in doubt if it may have been sent without its record
+/// showing that.
+pub(crate) fn hold_if_possibly_sent(read: &impl Read, stored: StoredMessage) -> Result<OutboxMessage, AbortError> {
+    let mut row = stored.row;
+    let state = row.state()?;
+    if state == MessageState::InFlight
+        || (state == MessageState::Waiting && restore::is_pre_restore(read, stored.revision)?)
+    {
+        row.state = MessageState::InDoubt.stored().into();
+        row.since_ms = read.now().0;
+        "the realm was restored or moved while this message was queued; it may have been sent"
+            .clone_into(&mut row.last_response);
+    }
+    Ok(row)
 }
 
 /// Holds a message for an operator's decision.

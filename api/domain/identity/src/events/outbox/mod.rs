@@ -33,6 +33,7 @@ mod budget_test;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use attempt::hold_if_possibly_sent;
 pub use attempt::{
     ClaimStatus, DeliveryOutcome, NotDueError, SenderProcess, claim, mark_expired, record_outcome, resolve_interrupted,
 };

@@ -66,6 +66,6 @@ fn delay_ms(read: &impl Read, realm: &RealmId, state: &ExpiryState) -> Result<Op
         },
         None => 0,
     };
-    let restored = restore::restored_at(read)?.map_or(0, |timestamp| timestamp.0);
+    let restored = restore::restored_at(read, realm)?.map_or(0, |timestamp| timestamp.0);
     Ok(Some(restored.max(sent).saturating_sub(state.since_ms + LATE_AFTER_MS)))
 }

@@ -3,7 +3,7 @@
 use raft_store_core::{Read as _, Tx, TxDecision};
 use serde_json::json;
 
-use super::deletion::{find_deleted_by_host, is_deleted};
+use super::deletion::find_deleted_by_host;
 use super::host::HostName;
 use super::issuer::Issuer;
 use super::purge::AnyRealmPurged;
@@ -130,8 +130,8 @@ pub fn create(
         return fail(CreateRealmError::HostUsedByClient(conflict));
     }
     if let Err(duplicate_error) = tx.insert::<Realms>(new.id.clone(), row.clone())? {
-        let holder =
-            if is_deleted(tx, &new.id)? { Some(new.id.clone()) } else { find_deleted_by_host(tx, &row.hosts)? };
+        let is_deleted = tx.get::<Realms>(&new.id)?.is_some_and(|existing| existing.row.deletion.is_some());
+        let holder = if is_deleted { Some(new.id.clone()) } else { find_deleted_by_host(tx, &row.hosts)? };
         if let Some(holder) = holder {
             return fail(CreateRealmError::HeldByDeletedRealm(holder));
         }

@@ -36,6 +36,9 @@ pub enum RealmDeletionError {
     /// The realm's purge has begun.
     #[error("the realm is deleted, and cannot be recovered because its purge has begun")]
     Purging(RealmId),
+    /// The realm is being restored.
+    #[error("the realm is being restored; `woadctl realm list` shows the progress")]
+    Restoring,
     /// The operation applies only to a deleted realm.
     #[error("the realm is not deleted")]
     NotDeleted,
@@ -52,6 +55,7 @@ impl ClassifiedError for RealmDeletionError {
         match self {
             Self::NotFound => (ErrorClass::NotFound, "no-such-realm"),
             Self::Deleted(_) | Self::Purging(_) => (ErrorClass::Conflict, "realm-deleted"),
+            Self::Restoring => (ErrorClass::Conflict, "realm-restoring"),
             Self::NotDeleted => (ErrorClass::Conflict, "realm-not-deleted"),
             Self::InvalidPeriod => (ErrorClass::Invalid, "invalid-realm"),
             Self::UpgradeNotFinalised => (ErrorClass::Conflict, "upgrade-not-finalised"),
@@ -60,11 +64,14 @@ impl ClassifiedError for RealmDeletionError {
 }
 
 fn to_error(stored: &StoredRecord<Realms>) -> Option<RealmDeletionError> {
+    if stored.row.is_restoring() {
+        return Some(RealmDeletionError::Restoring);
+    }
     let error = if stored.row.is_purging() { RealmDeletionError::Purging } else { RealmDeletionError::Deleted };
     stored.row.deletion.map(|_| error(stored.key.clone()))
 }
 
-/// Returns the error for using a realm if it is deleted, and `None` if it is in service or does not exist.
+/// Returns the error for using a realm if it is deleted or being restored, and `None` if it is in service or does not exist.
 ///
 /// # Errors
 /// When storage fails.
@@ -72,9 +79,10 @@ pub fn find_deletion_error(read: &impl Read, id: &RealmId) -> Result<Option<Real
     Ok(read.get::<Realms>(id)?.as_ref().and_then(to_error))
 }
 
-/// Returns whether a realm is deleted, for a check of credentials that has no other reason to read the realm.
-pub(crate) fn is_deleted(read: &impl Read, id: &RealmId) -> Result<bool, AbortError> {
-    Ok(read.get::<Realms>(id)?.is_some_and(|stored| stored.row.deletion.is_some()))
+/// Returns whether a realm is deleted or being restored, for a check of credentials that has no other reason to read the
+/// realm.
+pub(crate) fn is_out_of_service(read: &impl Read, id: &RealmId) -> Result<bool, AbortError> {
+    Ok(find_deletion_error(read, id)?.is_some())
 }
 
 /// Returns a deleted realm that holds one of these host names.
@@ -135,6 +143,7 @@ pub fn recover(tx: &mut Tx<'_>, id: &RealmId, caller: &Caller) -> TxResult<Store
     caller.require_operator()?;
     let Some(stored) = tx.get::<Realms>(id)? else { return fail(RealmDeletionError::NotFound) };
     match stored.row.deletion {
+        _ if stored.row.is_restoring() => fail(RealmDeletionError::Restoring),
         None => fail(RealmDeletionError::NotDeleted),
         Some(deletion) if deletion.is_purging => fail(RealmDeletionError::Purging(stored.key)),
         Some(_) => {

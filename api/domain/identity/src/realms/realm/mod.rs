@@ -17,6 +17,7 @@ mod profile_fields;
 mod purge;
 mod record;
 mod registration_mode;
+mod restore_state;
 mod scim_include;
 pub mod secrets;
 mod set_issuer;
@@ -41,7 +42,7 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 pub use client_registration_policy::ClientRegistrationPolicy;
 pub use colour::Colour;
 pub use create::{CreateRealmError, MAX_HOSTS, NewRealm, create};
-pub(crate) use deletion::is_deleted;
+pub(crate) use deletion::is_out_of_service;
 pub use deletion::{
     DEFAULT_KEEP_SECONDS, MAX_KEEP_SECONDS, RealmDeletionError, delete, delete_with_fresh_period, find_deletion_error,
     recover,
@@ -60,6 +61,8 @@ pub use record::{
     AllRealms, PreviousIssuer, Realm, RealmByHost, RealmByIssuer, RealmDeletion, RealmNotBefore, RealmSettings, Realms,
 };
 pub use registration_mode::RegistrationMode;
+pub use restore_state::{RestoreMark, RestoreStage, is_host_restoring, token_revision};
+pub(crate) use restore_state::{keep_token_revisions, set_restore_stage};
 pub use scim_include::{InvalidScimIncludeError, ScimInclude};
 pub use set_issuer::{
     IssuerChange, MAX_ACCEPT_SECONDS, MAX_PREVIOUS_ISSUERS, SetIssuerError, retire_issuer, set_issuer,
@@ -74,7 +77,7 @@ pub(crate) use denormalised::{
 
 use crate::ids::RealmId;
 
-/// Returns the realm with this ID, unless it is deleted.
+/// Returns the realm with this ID, unless it is deleted or being restored.
 ///
 /// # Errors
 /// When storage fails.
@@ -82,9 +85,9 @@ pub fn get(read: &impl Read, id: &RealmId) -> Result<Option<StoredRecord<Realms>
     Ok(read.get::<Realms>(id)?.filter(is_in_service))
 }
 
-/// Like [`get`], but also returns a deleted realm that can still be recovered.
+/// Like [`get`], but also returns a realm that is out of service with all its data.
 pub(crate) fn get_recoverable(read: &impl Read, id: &RealmId) -> Result<Option<StoredRecord<Realms>>, AbortError> {
-    Ok(read.get::<Realms>(id)?.filter(|realm| !realm.row.is_purging()))
+    Ok(read.get::<Realms>(id)?.filter(|realm| !realm.row.is_incomplete()))
 }
 
 /// Finds the realm that serves this host name. A deleted realm serves none.
@@ -95,7 +98,7 @@ pub fn find_by_host(read: &impl Read, host: &HostName) -> Result<Option<StoredRe
     Ok(read.find::<RealmByHost>(&host.as_str().to_owned())?.filter(is_in_service))
 }
 
-/// Lists the realms that are not deleted, in order of ID.
+/// Lists the realms that are in service, in order of ID.
 ///
 /// # Errors
 /// When storage fails.
@@ -103,22 +106,30 @@ pub fn list(read: &impl Read) -> Result<Vec<StoredRecord<Realms>>, AbortError> {
     Ok(read.all::<AllRealms>(&())?.into_iter().filter(is_in_service).collect())
 }
 
-/// Like [`list`], but includes the deleted realms that can still be recovered.
+/// Like [`list`], but includes the realms that are out of service with all their data.
 ///
 /// # Errors
 /// When storage fails.
 pub fn list_recoverable(read: &impl Read) -> Result<Vec<StoredRecord<Realms>>, AbortError> {
-    Ok(read.all::<AllRealms>(&())?.into_iter().filter(|realm| !realm.row.is_purging()).collect())
+    Ok(read.all::<AllRealms>(&())?.into_iter().filter(|realm| !realm.row.is_incomplete()).collect())
 }
 
-/// Lists the deleted realms in order of ID, including those that are being purged.
+/// Lists the deleted realms in order of ID, including those that are being purged, but not those being restored.
 ///
 /// # Errors
 /// When storage fails.
 pub fn list_deleted(read: &impl Read) -> Result<Vec<StoredRecord<Realms>>, AbortError> {
+    Ok(list_out_of_service(read)?.into_iter().filter(|realm| !realm.row.is_restoring()).collect())
+}
+
+/// Lists the realms that are deleted or being restored, in order of ID.
+///
+/// # Errors
+/// When storage fails.
+pub fn list_out_of_service(read: &impl Read) -> Result<Vec<StoredRecord<Realms>>, AbortError> {
     Ok(read.all::<AllRealms>(&())?.into_iter().filter(|realm| !is_in_service(realm)).collect())
 }
 
-const fn is_in_service(realm: &StoredRecord<Realms>) -> bool {
-    realm.row.deletion.is_none()
+fn is_in_service(realm: &StoredRecord<Realms>) -> bool {
+    realm.row.deletion.is_none() && !realm.row.is_restoring()
 }

@@ -63,6 +63,7 @@ pub fn begin_purge(
     caller.require_operator()?;
     let Some(stored) = tx.get::<Realms>(id)? else { return fail(RealmDeletionError::NotFound) };
     match stored.row.deletion {
+        _ if stored.row.is_restoring() => fail(RealmDeletionError::Restoring),
         None => fail(RealmDeletionError::NotDeleted),
         Some(deletion) if deletion.is_purging => Ok(TxDecision::NoWrite(Ok(stored))),
         Some(deletion) => Ok(TxDecision::Commit(Ok(mark_purging(tx, stored, deletion, caller)?))),
@@ -97,7 +98,7 @@ pub fn purge_step(
 ) -> Result<TxDecision<RealmPurgeProgress>, AbortError> {
     caller.require_operator()?;
     // This read guards the step against a recovery, and against a new realm with the same ID.
-    let stored = tx.get::<Realms>(id)?;
+    let stored = tx.get::<Realms>(id)?.filter(|stored| !stored.row.is_restoring());
     let due = stored.as_ref().and_then(|stored| stored.row.deletion).filter(|deletion| deletion.is_step_due(tx.now()));
     let (Some(stored), Some(deletion)) = (stored, due) else {
         return Ok(TxDecision::NoWrite(RealmPurgeProgress::NotDue));

@@ -7,6 +7,7 @@ use raft_store_core::{
 use super::client_registration_policy::ClientRegistrationPolicy;
 use super::mfa_requirement::MfaRequirement;
 use super::registration_mode::RegistrationMode;
+use super::restore_state::{RestoreMark, RestoreStage};
 use super::scim_include::ScimInclude;
 use super::setting_type::SettingType;
 use crate::clients::client::IdTokenAlg;
@@ -57,9 +58,15 @@ macro_rules! declare {
             /// [`crate::lifecycle::aup`].
             #[prost(message, optional, tag = "53")]
             pub rules: Option<AupTerms>,
-            /// The state of the realm's deletion; `None` while the realm is in service.
+            /// The state of the realm's deletion; `None` unless the realm is deleted.
             #[prost(message, optional, tag = "120")]
             pub deletion: Option<RealmDeletion>,
+            /// The [`RestoreStage`] of a running restore of this realm.
+            #[prost(enumeration = "RestoreStage", tag = "130")]
+            pub restore_stage: i32,
+            /// The result of the realm's latest restore or move; `None` if there was none.
+            #[prost(message, optional, tag = "131")]
+            pub restore_mark: Option<RestoreMark>,
             /// The issuers that the realm had before, newest first.
             #[prost(message, repeated, tag = "121")]
             pub previous_issuers: Vec<PreviousIssuer>,

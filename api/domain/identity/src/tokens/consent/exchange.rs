@@ -17,7 +17,7 @@ const EXPIRY_MARGIN_MS: u64 = DAY_MS;
 
 impl ExchangeRecord {
     /// Builds a grant that is invalidated by the same events as the service's own grants.
-    pub(super) fn to_grant(&self, user: UserId, client: &ClientId) -> Grant {
+    pub(crate) fn to_grant(&self, user: UserId, client: &ClientId) -> Grant {
         Grant {
             client_id: client.to_string(),
             user: user.0.to_vec(),

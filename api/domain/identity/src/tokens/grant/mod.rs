@@ -32,8 +32,8 @@ use crate::tokens::token::{
 pub use first_token::GrantError;
 pub(crate) use first_token::{FirstToken, FirstTokenRequest, authorize_first_token};
 pub use record::Grant;
-pub(crate) use validate::validate;
 pub use validate::{ActiveUserGrant, GrantSubject, InactiveGrantReason, validate_user_grant};
+pub(crate) use validate::{is_revoked, validate};
 
 impl fmt::Display for GrantId {
     /// Writes the ID in base64url, as in a `jti`.

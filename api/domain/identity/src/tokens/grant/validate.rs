@@ -121,6 +121,26 @@ pub(crate) fn validate(
     })
 }
 
+/// Returns whether a grant can never be valid again, because a marker, a status change of its subject client or a
+/// restore is newer. These are the checks of [`validate`] that depend on the grant's revision.
+pub(crate) fn is_revoked(read: &impl Read, realm: &RealmId, grant: &Grant) -> Result<bool, AbortError> {
+    let (id, created) = (grant.client()?, Revision(grant.created_revision));
+    let subject_not_before = match grant.subject()? {
+        DelegatedSubject::User(user) => read
+            .marker::<UserNotBefore>(&(realm.clone(), user))?
+            .max(read.marker::<ConsentNotBefore>(&(realm.clone(), user, id.clone()))?),
+        DelegatedSubject::Client(subject) => {
+            let changed = client::get(read, realm, &subject)?.map(|client| client.row.status_changed_revision);
+            let marker = read.marker::<ClientNotBefore>(&(realm.clone(), subject))?;
+            marker.max(changed.map(|changed| Revision(changed + 1)))
+        }
+    };
+    let not_before = subject_not_before
+        .max(read.marker::<RealmNotBefore>(realm)?)
+        .max(read.marker::<ClientNotBefore>(&(realm.clone(), id))?);
+    Ok(not_before > Some(created) || !restore::is_revision_retained(read, created)?)
+}
+
 fn validate_user(
     read: &impl Read,
     realm: &RealmId,

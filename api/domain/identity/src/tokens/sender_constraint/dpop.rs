@@ -134,8 +134,8 @@ impl DpopProof {
         }
         // No client ID contains a space, so this cannot collide with one.
         let signer = format!("key {}", self.key_thumbprint);
-        let predates_restore =
-            restore::restored_at(tx)?.is_some_and(|restored_at| to_timestamp(self.iat) < restored_at);
+        let predates_restore = restore::restored_at(tx, client.realm_id())?
+            .is_some_and(|restored_at| to_timestamp(self.iat) < restored_at);
         if predates_restore || !used_assertion::mark_used(tx, client.realm_id(), &signer, &self.jti, valid_until)? {
             return Ok(Err(DpopError::Replayed));
         }

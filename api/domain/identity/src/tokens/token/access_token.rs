@@ -112,8 +112,7 @@ pub fn issue(
     random: [u8; 16],
     committed: Option<Revision>,
 ) -> Result<PreparedToken, IssueTokenError> {
-    let random = permit.incarnation_tag.as_ref().map_or(random, |tag| tag.apply(random));
-    let jti = Jti { revision: committed.unwrap_or(permit.revision), grant_id: permit.grant_id, random };
+    let jti = permit.build_jti(committed.unwrap_or(permit.revision), permit.grant_id, random);
     let (exp, claims) = build_claims(permit, &jti)?;
     let typ = if permit.rfc9068 { JwtType::AccessToken } else { JwtType::Absent };
     if signer.jwt_len(typ, claims.len()) > MAX_TOKEN_BYTES {

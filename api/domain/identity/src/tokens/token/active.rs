@@ -3,6 +3,7 @@
 use raft_store_core::{AbortError, Marker, MarkerId, Read, Revision, StoredRecord};
 
 use super::group_limit::{GroupLimit, to_access_subject};
+use super::jti::Jti;
 use super::revoked_token::RevokedTokens;
 use super::verify::VerifiedToken;
 use super::{owner_limits, revoked_grant};
@@ -38,6 +39,9 @@ pub enum InactiveTokenReason {
     /// The token was issued by another restore or recovery of the same data.
     #[error("token issued by another restore or recovery")]
     OtherCluster,
+    /// The token was not issued since its realm was last restored or moved.
+    #[error("token revoked by the realm's restore or move")]
+    RealmRestored,
     /// The token was revoked.
     #[error("token revoked")]
     Revoked,
@@ -89,6 +93,7 @@ impl InactiveTokenReason {
             Self::Expired
             | Self::AfterRestorePoint
             | Self::OtherCluster
+            | Self::RealmRestored
             | Self::Revoked
             | Self::RealmRevoked
             | Self::ClientRevoked
@@ -128,13 +133,14 @@ pub fn check_active(
     if claims.nbf.is_some_and(|nbf| now < nbf) {
         return Ok(Err(InactiveTokenReason::NotYetValid));
     }
-    if !restore::is_revision_retained(read, token.jti.revision)? {
+    let Some(issued) = token.revision else { return Ok(Err(InactiveTokenReason::RealmRestored)) };
+    if !restore::is_revision_retained(read, issued)? {
         return Ok(Err(InactiveTokenReason::AfterRestorePoint));
     }
-    if restore::is_from_other_cluster(read, &token.jti)? {
+    if restore::is_from_other_cluster(read, &Jti { revision: issued, ..token.jti })? {
         return Ok(Err(InactiveTokenReason::OtherCluster));
     }
-    let is_revoked = |marker: Option<Revision>| marker.is_some_and(|not_before| token.jti.revision < not_before);
+    let is_revoked = |marker: Option<Revision>| marker.is_some_and(|not_before| issued < not_before);
     if is_revoked(read.marker::<RealmNotBefore>(realm)?) {
         return Ok(Err(InactiveTokenReason::RealmRevoked));
     }
@@ -142,7 +148,7 @@ pub fn check_active(
         return Ok(Err(InactiveTokenReason::ClientRevoked));
     }
     if let Some(grant) = token.jti.grant_id
-        && revoked_grant::is_revoked(read, realm, grant, token.jti.revision)?
+        && revoked_grant::is_revoked(read, realm, grant, issued)?
     {
         return Ok(Err(InactiveTokenReason::GrantRevoked));
     }
@@ -159,7 +165,7 @@ pub fn check_active(
             Some(record) if !record.row.is_usable(read, realm)? => {
                 return Ok(Err(InactiveTokenReason::ClientSuspended));
             }
-            Some(record) if token.jti.revision.0 <= record.row.status_changed_revision => {
+            Some(record) if issued.0 <= record.row.status_changed_revision => {
                 return Ok(Err(InactiveTokenReason::ClientRevoked));
             }
             Some(record) if owner_limits::is_token_blocked(read, &record, claims)? => {
@@ -187,9 +193,7 @@ pub fn check_active(
     Ok(match client::get(read, realm, &token.client)? {
         None => Err(InactiveTokenReason::ClientNotFound),
         Some(client) if !client.row.is_usable(read, realm)? => Err(InactiveTokenReason::ClientSuspended),
-        Some(client) if token.jti.revision.0 <= client.row.status_changed_revision => {
-            Err(InactiveTokenReason::ClientRevoked)
-        }
+        Some(client) if issued.0 <= client.row.status_changed_revision => Err(InactiveTokenReason::ClientRevoked),
         Some(client)
             if user.is_none()
                 && token.subject_client.is_none()

@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, ClusterLevel, Read, Revision, StoredRecord, Ti
 use super::custom_claims::{ClaimSubject, CustomClaimValues};
 use super::group_limit::GroupLimit;
 use super::issuance_error::IssueTokenError;
-use super::jti::GrantId;
+use super::jti::{GrantId, Jti};
 use super::profile::JwtProfile;
 use super::roles::{TokenRoles, seconds_until};
 use super::rule_checks::check_rules;
@@ -17,7 +17,7 @@ use crate::authentication::session::{Acr, Amr};
 use crate::authentication::sign_in_rule::RuleTarget;
 use crate::clients::client::{AuthMethod, AuthenticatedClient, Client, Clients, GrantType};
 use crate::ids::{ClientId, UserId};
-use crate::realms::realm::{Realm, Realms};
+use crate::realms::realm::{Realm, Realms, RestoreMark};
 use crate::restore::{self, IncarnationTag};
 use crate::tokens::audience::Audience;
 use crate::tokens::scope::{ClaimDestinations, ScopeList};
@@ -77,6 +77,16 @@ pub struct TokenPermit {
     pub(super) revision: Revision,
     pub(super) level: ClusterLevel,
     pub(super) incarnation_tag: Option<IncarnationTag>,
+    pub(super) restore_mark: Option<RestoreMark>,
+}
+
+impl TokenPermit {
+    /// Builds the ID of a token that is issued at a revision of the cluster.
+    pub(super) fn build_jti(&self, revision: Revision, grant_id: Option<GrantId>, random: [u8; 16]) -> Jti {
+        let random = self.incarnation_tag.as_ref().map_or(random, |tag| tag.apply(random));
+        let jti = Jti { revision, grant_id, random };
+        self.restore_mark.map_or(jti, |mark| mark.apply(jti))
+    }
 }
 
 /// The user who is a token's subject, and how they signed in, as far as it is known.
@@ -355,6 +365,7 @@ pub(super) fn decide_with(
         revision: read.revision(),
         level: read.level(),
         incarnation_tag: restore::current_tag(read)?,
+        restore_mark: settings.restore_mark,
     }))
 }
 

@@ -7,10 +7,10 @@
 //! ```
 //!
 //! - `revision`: the revision of the state that the token was issued from, in lower-case hexadecimal without leading
-//!   zeros.
+//!   zeros. A realm that was restored alone or moved adds its [offset](crate::realms::realm::RestoreMark).
 //! - `grant`: `0`, or the grant's 128-bit ID in base64url (22 characters).
 //! - `random`: 128 fresh bits in base64url (22 characters). On a restored or recovered cluster, the first 32 are its
-//!   [tag](crate::restore::IncarnationTag).
+//!   [tag](crate::restore::IncarnationTag). In such a realm, the next 32 are the realm's tag.
 //!
 //! A token is active only if its revision is at least that of every "not before" marker that applies to it. A marker's
 //! revision is that of the revoking commit, and a state at or above it has seen the revocation.

@@ -10,7 +10,7 @@ use super::explain::{PreviewRequest, TokenExplanation, explain};
 use super::id_token::ResponseBinding;
 use super::issuance_decision::{DecisionInput, TokenPermit, decide_with};
 use super::issuance_error::IssueTokenError;
-use super::jti::{GrantId, Jti};
+use super::jti::GrantId;
 use super::scope_evaluation::OPENID;
 use super::subject::{TokenSubject, UserSubject};
 use super::verify::AccessClaims;
@@ -205,7 +205,7 @@ impl TokenPreview {
     }
 
     fn fill(&mut self, permit: &TokenPermit) -> Result<(), AbortError> {
-        let jti = Jti { revision: permit.revision, grant_id: None, random: [0; 16] };
+        let jti = permit.build_jti(permit.revision, None, [0; 16]);
         let claims = match access_token::build_claims(permit, &jti) {
             Ok((_, claims)) => claims,
             Err(error) => {

@@ -24,7 +24,7 @@ use crate::RecordKey as _;
 use crate::clients::client::{AuthenticatedClient, ClientNotBefore, Clients};
 use crate::events::audit;
 use crate::ids::{RealmId, UserId};
-use crate::realms::realm::{RealmNotBefore, Realms, Settings};
+use crate::realms::realm::{Realm, RealmNotBefore, Realms, Settings};
 use crate::restore::PastIncarnations;
 use crate::tables;
 use crate::tokens::keys::KeyCache;
@@ -84,6 +84,7 @@ pub enum RevocationListError {
 struct PageBuilder<'a> {
     view: &'a View<'a>,
     realm: &'a RealmId,
+    settings: &'a Realm,
     sector: &'a str,
     /// Records written up to this revision are omitted.
     since: Revision,
@@ -98,7 +99,7 @@ impl PageBuilder<'_> {
         let hash = digest(&SHA256, target.as_bytes());
         let entry =
             self.entries.entry(BASE64_URL_SAFE_NO_PAD.encode(hash.as_ref().get(..16).unwrap_or_default())).or_default();
-        *entry = not_before.max(*entry);
+        *entry = self.settings.to_token_revision(Revision(not_before)).max(*entry);
     }
 
     fn subject(&self, user: UserId) -> Result<UserId, AbortError> {
@@ -198,15 +199,15 @@ pub fn build_revocation_page(
     if after.as_ref().is_some_and(|key| !is_valid_cursor_key(kind, key, &realm.key)) {
         return Ok(Err(RevocationListError::InvalidCursor));
     }
-    let expired =
-        audit::revision_before(view, realm.key.as_str(), Timestamp(view.now().0.saturating_sub(RETENTION_MS)))?;
+    let expired = audit::revision_before(view, realm, Timestamp(view.now().0.saturating_sub(RETENTION_MS)))?;
     let sector = caller.record().pairwise_sector.as_str();
     let entries = BTreeMap::new();
     let mut builder = PageBuilder {
         view,
         realm: &realm.key,
+        settings: &realm.row,
         sector,
-        since: Revision(since).max(expired),
+        since: realm.row.to_cluster_revision(since).max(expired),
         after,
         remaining: RECORDS_PER_PAGE,
         entries,
@@ -218,22 +219,29 @@ pub fn build_revocation_page(
         kind += 1;
     }
     let next = builder.after.map(|key| BASE64_URL_SAFE_NO_PAD.encode([vec![kind], key].concat()));
-    let mut lost = Vec::new();
-    for incarnation in 0..crate::restore::incarnation_of(view.revision()) {
-        let past_incarnation = (view.level() >= PastIncarnations::SINCE)
-            .then(|| view.get::<PastIncarnations>(&incarnation))
-            .transpose()?
-            .flatten();
-        lost.extend(past_incarnation.map(|past| crate::restore::lost_revision_range(incarnation, &past.row)));
-    }
+    let (position, lost) = (realm.row.to_token_revision(view.revision()), list_lost_revisions(view, &realm.row)?);
     let claims = json!({
         "iss": realm.row.issuer, "aud": caller.id().as_str(), "iat": view.now().seconds(), "sector": sector,
-        "since": since, "page": page, "position": view.revision().0, "next": next, "not_before": builder.entries, "lost": lost,
+        "since": since, "page": page, "position": position, "next": next, "not_before": builder.entries, "lost": lost,
     });
     let signer = keys.signer(view, &realm.key, realm.row.access_token_alg()?)?.ok();
     Ok(signer
         .and_then(|signer| signer.sign_with_typ(PAGE_JWT_TYPE, claims.to_string().as_bytes()).ok())
         .ok_or(RevocationListError::SigningUnavailable))
+}
+
+/// Returns the ranges of token revisions that restores of the cluster or of the realm have revoked.
+fn list_lost_revisions(view: &View<'_>, realm: &Realm) -> Result<Vec<[u64; 2]>, AbortError> {
+    let mut lost = Vec::from_iter(realm.restore_mark.map(|mark| [0, mark.first_revision.saturating_sub(1)]));
+    if view.level() >= PastIncarnations::SINCE {
+        for incarnation in 0..crate::restore::incarnation_of(view.revision()) {
+            if let Some(past) = view.get::<PastIncarnations>(&incarnation)? {
+                let range = crate::restore::lost_revision_range(incarnation, &past.row);
+                lost.push(range.map(|revision| realm.to_token_revision(Revision(revision))));
+            }
+        }
+    }
+    Ok(lost)
 }
 
 /// Returns whether a cursor's key belongs to this kind of record and this realm.

@@ -107,7 +107,8 @@ impl ClassifiedError for TokenNotFoundError {
 /// Inner error: no token can have this ID.
 pub fn revoke_by_id(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> TxResult<(), TokenNotFoundError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
-    if !Jti::parse(id).is_ok_and(|jti| jti.revision <= tx.revision()) {
+    let current = crate::realms::realm::token_revision(tx, realm)?;
+    if !Jti::parse(id).is_ok_and(|jti| jti.revision.0 <= current) {
         return fail(TokenNotFoundError);
     }
     let key = (realm.clone(), id.to_owned());

@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use super::access_token;
 use super::explain::{PreviewRequest, preview_scopes};
 use super::issuance_decision::{DecisionInput, decide_with};
-use super::jti::{GrantId, Jti};
+use super::jti::GrantId;
 use super::subject::{TokenSubject, UserSubject};
 use crate::authentication::session::Amr;
 use crate::realms::realm::Realms;
@@ -59,7 +59,7 @@ pub fn estimate_size(
         expires_in: None,
     };
     let Ok(permit) = decide_with(read, realm, &input)? else { return Ok(None) };
-    let jti = Jti { revision: permit.revision, grant_id: Some(grant), random: [0; 16] };
+    let jti = permit.build_jti(permit.revision, Some(grant), [0; 16]);
     Ok(access_token::build_claims(&permit, &jti).ok().map(|(_, claims)| TokenSizeEstimate {
         roles: permit.roles.names().into_iter().collect(),
         bytes: claims.len().div_ceil(3) * 4 + JWT_OVERHEAD_BYTES,

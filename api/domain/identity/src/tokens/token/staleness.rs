@@ -2,7 +2,6 @@
 
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use raft_store_core::Revision;
 use serde::Deserialize;
 
 use super::active::InactiveTokenReason;
@@ -28,10 +27,10 @@ pub fn peek_client_id(token: &str) -> Option<String> {
 }
 
 impl Introspection {
-    /// Returns whether this result for `token`, from a view at `revision`, may be reported only if that view is
-    /// linearizable. Older state may miss a revocation, but must not decide on a token that it cannot know.
+    /// Returns whether this result for `token`, from a view whose token revision is `revision`, may be reported only if
+    /// that view is linearizable. Older state may miss a revocation, but must not decide on a token that it cannot know.
     #[must_use]
-    pub fn needs_current_state(&self, token: &str, revision: Revision) -> bool {
+    pub fn needs_current_state(&self, token: &str, revision: u64) -> bool {
         if refresh::is_refresh_token(token) {
             // A refresh token does not show when it was issued, so an unknown one may be new.
             return !matches!(self, Self::Active(_));
@@ -45,7 +44,7 @@ impl Introspection {
             // The signature was verified. State that is as new as the token has its client, user and groups.
             Self::Active(_) | Self::Inactive(_) => {
                 let jti = peek_claims(token).and_then(|claims| Jti::parse(&claims.jti).ok());
-                jti.is_none_or(|jti| jti.revision > revision)
+                jti.is_none_or(|jti| jti.revision.0 > revision)
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use raft_store_core::{AbortError, Read, StoredRecord};
+use raft_store_core::{AbortError, Read, Revision, StoredRecord};
 use serde::de::{self, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Map, Value};
@@ -14,7 +14,7 @@ use super::pairwise;
 use crate::authentication::session::{Acr, Amr};
 use crate::clients::client;
 use crate::ids::{ClientId, UserId};
-use crate::realms::realm::Realms;
+use crate::realms::realm::{Realm, Realms};
 use crate::tokens::keys::{KeyCache, MAX_TOKEN_BYTES, TokenVerificationError, parse_kid};
 use crate::tokens::sender_constraint::Confirmation;
 
@@ -112,6 +112,8 @@ pub struct VerifiedToken {
     pub claims: AccessClaims,
     /// The parsed token ID.
     pub jti: Jti,
+    /// The cluster's revision at which the token was issued; `None` if the realm's restore or move has revoked it.
+    pub revision: Option<Revision>,
     /// The client that the token was issued to.
     pub client: ClientId,
     /// The user who is the subject. `None` if the subject is a client; see [`Self::subject_client`].
@@ -190,7 +192,7 @@ pub fn verify(
         }
         _ => None,
     };
-    let mut token = parse_verified(claims, subject_client);
+    let mut token = parse_verified(&realm.row, claims, subject_client);
     if let Ok(VerifiedToken { user: Some(user), claims, .. }) = &mut token {
         *user = pairwise::to_user_id(read, &realm.key, pairwise::sector_from_claims(&claims.other_claims), *user)?;
     }
@@ -198,6 +200,7 @@ pub fn verify(
 }
 
 fn parse_verified(
+    realm: &Realm,
     claims: AccessClaims,
     subject_client: Option<ClientId>,
 ) -> Result<VerifiedToken, TokenVerificationError> {
@@ -210,5 +213,5 @@ fn parse_verified(
     };
     let confirmation = claims.other_claims.get("cnf").map(Confirmation::deserialize).transpose();
     let confirmation = confirmation.map_err(|_| TokenVerificationError::Malformed)?;
-    Ok(VerifiedToken { claims, jti, client, user, subject_client, confirmation })
+    Ok(VerifiedToken { claims, jti, revision: realm.issued_revision(&jti), client, user, subject_client, confirmation })
 }

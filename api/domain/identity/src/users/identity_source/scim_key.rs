@@ -77,7 +77,7 @@ pub fn find_valid_key(
     let source_key = (realm.clone(), id.clone());
     if read.level() < ScimKeys::SINCE
         || !read.get::<IdentitySources>(&source_key)?.is_some_and(|source| source.row.accepts_scim)
-        || realm::is_deleted(read, realm)?
+        || realm::is_out_of_service(read, realm)?
     {
         return Ok(None);
     }

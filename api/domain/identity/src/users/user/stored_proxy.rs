@@ -196,7 +196,7 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: UserId, caller: &Caller) -> 
 }
 
 /// Returns the proxies that may still be used. Whatever revokes a user's sessions also ends their proxies.
-fn load_usable(read: &impl Read, user: &StoredRecord<Users>) -> Result<Vec<StoredProxy>, AbortError> {
+pub(crate) fn load_usable(read: &impl Read, user: &StoredRecord<Users>) -> Result<Vec<StoredProxy>, AbortError> {
     let mut usable = Vec::new();
     for proxy in load(read, &user.key)? {
         let created = Revision(proxy.created_revision);

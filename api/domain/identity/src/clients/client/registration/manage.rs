@@ -68,7 +68,7 @@ pub fn load_authorized(
 ) -> Result<Result<StoredRecord<Clients>, RegistrationError>, AbortError> {
     let stored = client::get(read, realm, request.id)?;
     let stored = match request.token {
-        Some(_) if realm::is_deleted(read, realm)? => Err(RegistrationError::InvalidToken),
+        Some(_) if realm::is_out_of_service(read, realm)? => Err(RegistrationError::InvalidToken),
         Some(token) => stored.filter(|client| accepts_token(&client.row, token)).ok_or(RegistrationError::InvalidToken),
         None if caller.is_anonymous() => Err(RegistrationError::LoginRequired),
         None => {
