@@ -43,7 +43,8 @@ pub enum Command {
     /// (Also: woadctl cluster recover)
     Recover(recover::RecoverArgs),
     /// Create a new cluster from a backup, with this stopped node as its first member. First shows the state that will
-    /// be restored. The contents of the data directory are moved aside.
+    /// be restored. The contents of the data directory are moved aside. With --realm, instead restore or move one realm
+    /// into this node's running cluster.
     Restore(restore::RestoreArgs),
     /// Run a restore drill for the node that starts this process and passes instructions on standard input.
     #[command(hide = true)]

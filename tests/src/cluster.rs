@@ -113,6 +113,14 @@ impl Cluster {
         Self::start_on_loopback(ClusterSetup { nodes: 1, ..ClusterSetup::default() }, sections, None).await
     }
 
+    /// Like [`Self::start_secondary`], but as described by `setup`.
+    ///
+    /// # Errors
+    /// When the nodes don't form a cluster.
+    pub async fn start_beside(setup: ClusterSetup) -> Result<Self> {
+        Self::start_on_loopback(setup, "", None).await
+    }
+
     async fn start_on_loopback(
         setup: ClusterSetup,
         sections: &str,
@@ -331,7 +339,9 @@ impl Cluster {
         Realm::create(&self.node(index)?.admin, "other", &self.realm_hosts(OTHER_HOST), json!({})).await
     }
 
-    fn realm_hosts(&self, name: &str) -> Vec<String> {
+    /// Returns a host name by itself and with each node's port.
+    #[must_use]
+    pub fn realm_hosts(&self, name: &str) -> Vec<String> {
         let ports = self.nodes.iter().map(|node| format!("{name}:{}", node.https_address.port()));
         let mut seen = BTreeSet::new();
         std::iter::once(name.to_owned()).chain(ports).filter(|host| seen.insert(host.clone())).collect()

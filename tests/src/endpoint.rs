@@ -6,7 +6,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result};
 use reqwest::{Certificate, Identity};
 
-use crate::node::{HOST, OTHER_HOST};
+use crate::node::{HOST, OTHER_HOST, THIRD_HOST};
 use crate::realm::Client;
 use crate::response::HttpResponse;
 
@@ -44,6 +44,7 @@ impl HttpsEndpoint {
             .tls_certs_only([Certificate::from_pem(ca_pem.as_bytes())?])
             .resolve(HOST, address)
             .resolve(OTHER_HOST, address)
+            .resolve(THIRD_HOST, address)
             .timeout(timeout)
             .connect_timeout(CONNECT_TIMEOUT.min(timeout))
             .no_proxy()
@@ -113,7 +114,13 @@ impl HttpsEndpoint {
     /// Returns a client for the same listener under the second realm's host name.
     #[must_use]
     pub fn with_other_host(&self) -> Self {
-        Self { base_url: self.base_url.replace(HOST, OTHER_HOST), ..self.clone() }
+        self.with_host(OTHER_HOST)
+    }
+
+    /// Returns a client for the same listener under one of the tests' host names.
+    #[must_use]
+    pub fn with_host(&self, host: &str) -> Self {
+        Self { base_url: self.base_url.replace(HOST, host), ..self.clone() }
     }
 
     /// Returns the scheme, host and port.

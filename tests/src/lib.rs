@@ -75,7 +75,7 @@ pub use html::{HtmlForm, parse_forms, unescape_html};
 pub use load::{AcknowledgedWrites, BackgroundWriters};
 pub use load_balancer::LoadBalancer;
 pub use mariadb::MariaDb;
-pub use node::{HOST, Node, OTHER_HOST};
+pub use node::{HOST, Node, OTHER_HOST, THIRD_HOST};
 pub use node_spec::{NodeSpec, wrap_command};
 pub use peer_proxy::PeerProxy;
 pub use ports::free as free_address;

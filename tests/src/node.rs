@@ -23,6 +23,8 @@ use crate::wait::eventually;
 pub const HOST: &str = "iam.test";
 /// The host name of a second realm.
 pub const OTHER_HOST: &str = "other.test";
+/// The host name of a third realm.
+pub const THIRD_HOST: &str = "third.test";
 /// The marker written to a node's log before each start.
 pub(crate) const START_MARKER: &str = "---- start";
 /// Appended to the start marker if the program is not the one under test.
@@ -56,7 +58,7 @@ impl Node {
     pub(crate) fn prepare(root: &Path, index: usize, ca: &TestCa, spec: NodeSpec) -> Result<Self> {
         let dir = root.join(format!("node-{}", index + 1));
         fs::create_dir_all(&dir)?;
-        ca.issue(&[HOST, OTHER_HOST, "localhost", "127.0.0.1"], &dir)?;
+        ca.issue(&[HOST, OTHER_HOST, THIRD_HOST, "localhost", "127.0.0.1"], &dir)?;
         let data = spec.data_dir.clone().unwrap_or_else(|| dir.join("data"));
         let node = Self {
             index,

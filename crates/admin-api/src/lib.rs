@@ -37,6 +37,7 @@ mod optional_fields;
 pub mod organisation;
 pub mod outbox;
 pub mod realm;
+pub mod realm_restore;
 pub mod registration;
 pub mod report;
 pub mod role;

@@ -28,6 +28,7 @@ mod queue_backchannel_logouts;
 mod realm_batches;
 mod realm_gauge;
 mod realm_purge;
+mod realm_restore;
 mod realm_runner;
 mod realm_steps;
 mod restore_drill;
@@ -70,6 +71,7 @@ const JOBS: &[JobDefinition] = &[
     declare::<audit_checkpoints::AuditCheckpointJob>(),
     declare_per_realm::<audit_checkpoints::AuditCheckpointJob>(),
     declare::<realm_purge::RealmPurgeJob>(),
+    declare::<realm_restore::RealmRestoreJob>(),
     declare_per_realm::<expiring_certificates::ExpiringCertificatesJob>(),
     declare_per_realm::<key_rotation::KeyRotationJob>(),
     declare::<restore_drill::RestoreDrillJob>(),

@@ -83,12 +83,12 @@ async fn run_step(ctx: &JobContext, id: &RealmId, cursor: RemovalCursor) -> Resu
     Ok(step.await?.value)
 }
 
-/// Discards this node's unwritten usage counts of deleted realms, until `stop` is cancelled. They are buffered for up
-/// to an hour, and could otherwise be written into a new realm with the same ID.
+/// Discards this node's unwritten usage counts of realms that are deleted or being restored, until `stop` is cancelled.
+/// They are buffered for up to an hour, and could otherwise be written into a new realm with the same ID.
 pub(super) async fn discard_buffered_counts(services: Services, stop: CancellationToken) {
     while timeout(DISCARD_INTERVAL, stop.cancelled()).await.is_err() {
         let request = StoreRequest::new(RealmPurgeJob::NAME);
-        let deleted = services.store.view(&request, Freshness::Local, |view| realm::list_deleted(view)).await;
+        let deleted = services.store.view(&request, Freshness::Local, |view| realm::list_out_of_service(view)).await;
         for stored in deleted.map(|response| response.value).unwrap_or_default() {
             services.stats.discard(&stored.key);
             services.tokens_by_client.discard(&stored.key);

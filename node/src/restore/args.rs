@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use woad_backup::TargetAddress;
+use woad_identity::RealmId;
 
 use super::parse_restore_point::{RestorePoint, parse_restore_point};
 
@@ -46,6 +47,15 @@ pub struct RestoreArgs {
     /// Do not ask for confirmation.
     #[arg(long, short)]
     pub(super) yes: bool,
+    /// Restore only this realm, into the running cluster of the node on this machine.
+    #[arg(long, value_name = "ID", value_parser = parse_realm, help_heading = "One realm")]
+    #[arg(conflicts_with_all = ["new_bundle", "no_schedule", "scrub", "verify_replay", "report"])]
+    pub(super) realm: Option<RealmId>,
+    /// Move the realm from another cluster, in which it must have been deleted before the last backup. No change is lost,
+    /// so nothing is held or disabled.
+    #[arg(long = "move", requires = "realm", help_heading = "One realm")]
+    #[arg(conflicts_with_all = ["until", "excluded_authors", "revoke_tokens", "without"])]
+    pub(super) is_move: bool,
     #[command(flatten)]
     pub(super) copy: CopyArgs,
 }
@@ -71,6 +81,11 @@ pub(super) struct CopyArgs {
     /// Count the restored records, check their consistency, and write the result as JSON to this new file.
     #[arg(long, value_name = "FILE")]
     pub(super) report: Option<PathBuf>,
+}
+
+fn parse_realm(text: &str) -> Result<RealmId, &'static str> {
+    RealmId::parse(&text.trim().to_ascii_lowercase())
+        .map_err(|_| "a realm ID has only letters, digits and inner hyphens")
 }
 
 fn parse_address(text: &str) -> Result<TargetAddress, String> {

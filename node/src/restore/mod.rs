@@ -1,4 +1,5 @@
-//! `woad restore`: creates a new cluster from a backup, with this machine as its first node.
+//! `woad restore`: creates a new cluster from a backup, with this machine as its first node. With `--realm`, it
+//! restores one realm into the running cluster instead.
 
 mod args;
 mod audit_chains;
@@ -9,9 +10,11 @@ mod parse_restore_point;
 mod parts;
 mod plan;
 mod preview;
+mod realm;
 mod rebuild_states;
 mod report;
 mod scrub;
+mod signals;
 mod verify_replay;
 
 use std::fs::{self, OpenOptions};
@@ -24,8 +27,10 @@ use std::time::Instant;
 use raft_store::RecoveryBundle;
 use raft_store::recovery::restore::{RestoreError, RestoreSession};
 use raft_store::trust::ClusterKey;
-use raft_store_core::Read as _;
+use raft_store_core::{AbortError, Read as _};
 use woad_backup::{BackupKey, BackupKeyRing, BackupTarget, CredentialsFile, CryptoError, TargetError};
+use woad_identity::RealmId;
+use woad_identity::restore::single_realm::RealmSourceError;
 use woad_identity::restore::{AuthorLookupError, RestorePlan, revocations_since, summarise_scrub};
 
 use crate::config::Config;
@@ -87,6 +92,30 @@ pub enum RestoreCommandError {
     /// An author given with `--exclude-author` is invalid.
     #[error("--exclude-author: {0}")]
     Author(#[from] AuthorLookupError),
+    /// The realm cannot be restored from this state.
+    #[error(transparent)]
+    RealmSource(#[from] RealmSourceError),
+    /// The running cluster already has the realm that is to be moved.
+    #[error("this cluster already has a realm {0}; to replace it with the moved one, delete and purge it first")]
+    RealmExists(RealmId),
+    /// The bundle does not decrypt the running cluster's state.
+    #[error(
+        "this cluster has a realm {0}, so --bundle must be this cluster's latest recovery bundle. To replace the realm \
+         with one from another cluster, delete and purge it first"
+    )]
+    OtherBundle(RealmId),
+    /// A request to the running node failed.
+    #[error(transparent)]
+    Node(#[from] realm::NodeError),
+    /// The restore of a realm failed after it had begun. The text describes the state of the realm.
+    #[error("{0}\n{1}")]
+    Abandoned(Box<Self>, &'static str),
+}
+
+impl From<AbortError> for RestoreCommandError {
+    fn from(error: AbortError) -> Self {
+        Self::Restore(error.into())
+    }
 }
 
 impl RestoreCommandError {
@@ -127,7 +156,7 @@ pub(crate) fn remove_dir_with_retries(dir: &Path) {
     let _ = (0..MAX_REMOVAL_ATTEMPTS).find(is_gone);
 }
 
-fn confirm(args: &RestoreArgs) -> Result<bool, RestoreCommandError> {
+fn confirm(args: &RestoreArgs, question: &str) -> Result<bool, RestoreCommandError> {
     if args.yes {
         return Ok(true);
     }
@@ -135,7 +164,7 @@ fn confirm(args: &RestoreArgs) -> Result<bool, RestoreCommandError> {
         return Ok(false);
     }
     let mut err = io::stderr().lock();
-    let prompted = write!(err, "\nCreate a new cluster from this backup? [y/N] ").and_then(|()| err.flush());
+    let prompted = write!(err, "\n{question} [y/N] ").and_then(|()| err.flush());
     prompted.map_err(RestoreCommandError::io("standard error"))?;
     let mut line = String::new();
     io::stdin().lock().read_line(&mut line).map_err(RestoreCommandError::io("standard input"))?;
@@ -147,6 +176,9 @@ fn confirm(args: &RestoreArgs) -> Result<bool, RestoreCommandError> {
 /// # Errors
 /// When the backup cannot be read or restored. The data directory is then unchanged.
 pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, RestoreCommandError> {
+    if let Some(id) = &args.realm {
+        return Box::pin(realm::run(config, args, id)).await;
+    }
     let bundle = read_bundle(&args.bundle)?;
     let cluster_keys = cluster_keys(&bundle);
     let keys = key_ring(&cluster_keys)?;
@@ -201,12 +233,12 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Restor
         let (index, time) = changes.point;
         preview::write_plan(&changes.plan, index, time, args, &mut out).map_err(stdout_error())?;
     }
-    preview::write_newer_clusters(&catalogue, incarnation, &mut out).map_err(stdout_error())?;
+    preview::write_newer_clusters(&catalogue, incarnation, None, &mut out).map_err(stdout_error())?;
     preview::write_level(states.at_restore_point.view(|view| Ok(view.level()))?, &mut out).map_err(stdout_error())?;
     let contents =
         report.is_requested().then(|| states.inspect_contents(&changes.plan)).transpose()?.unwrap_or_default();
     let read_seconds = read_start.elapsed().as_secs_f64();
-    if !confirm(args)? {
+    if !confirm(args, "Create a new cluster from this backup?")? {
         writeln!(out, "\nNothing was changed. To continue, pass --yes").map_err(stdout_error())?;
         return Ok(ExitCode::FAILURE);
     }

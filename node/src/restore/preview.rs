@@ -50,9 +50,10 @@ pub(super) fn write_level(level: ClusterLevel, out: &mut impl Write) -> io::Resu
 pub(super) fn write_newer_clusters(
     catalogue: &BackupCatalogue,
     restored: &IncarnationBackups,
+    running_cluster: Option<&str>,
     out: &mut impl Write,
 ) -> io::Result<()> {
-    for other in &catalogue.incarnations {
+    for other in catalogue.incarnations.iter().filter(|other| Some(other.cluster.as_str()) != running_cluster) {
         if let Some(until) = other.restorable_until().filter(|until| Some(*until) > restored.restorable_until()) {
             writeln!(
                 out,
@@ -98,7 +99,7 @@ fn write_deleted_realms(realms: &[DeletedRealm], out: &mut impl Write) -> io::Re
         if *was_purged {
             writeln!(
                 out,
-                "It was purged after the restore point, so it has the keys of that point. A newer realm with the same \
+                "It was purged or replaced after the restore point, so it has the keys of that point. A newer realm with the same \
                  ID is not restored."
             )?;
         }
@@ -106,15 +107,8 @@ fn write_deleted_realms(realms: &[DeletedRealm], out: &mut impl Write) -> io::Re
     Ok(())
 }
 
-/// Describes the new cluster.
-pub(super) fn write_plan(
-    plan: &RestorePlan,
-    index: Revision,
-    time: Timestamp,
-    args: &RestoreArgs,
-    out: &mut impl Write,
-) -> io::Result<()> {
-    writeln!(out, "\nThe new cluster starts with the state as of {} (log entry {index}).", format_utc(time.0))?;
+/// Describes what a restore reapplies, reverts, holds and invalidates.
+pub(super) fn write_changes(plan: &RestorePlan, args: &RestoreArgs, out: &mut impl Write) -> io::Result<()> {
     if !plan.revocations.is_empty() {
         writeln!(out, "Later revocations are reapplied (--exclude-author AUTHOR excludes those of one author):")?;
         write!(out, "{}", summarise_revocations(&plan.revocations))?;
@@ -133,7 +127,19 @@ pub(super) fn write_plan(
     }
     writeln!(out)?;
     write_names("Taken from the last known state", &plan.kept_latest_tables, out)?;
-    write_names("Invalidated", &plan.invalidated_tables, out)?;
+    write_names("Invalidated", &plan.invalidated_tables, out)
+}
+
+/// Describes the new cluster.
+pub(super) fn write_plan(
+    plan: &RestorePlan,
+    index: Revision,
+    time: Timestamp,
+    args: &RestoreArgs,
+    out: &mut impl Write,
+) -> io::Result<()> {
+    writeln!(out, "\nThe new cluster starts with the state as of {} (log entry {index}).", format_utc(time.0))?;
+    write_changes(plan, args, out)?;
     let tokens = if args.revoke_tokens {
         "All tokens are revoked. Users must sign in again."
     } else {
@@ -175,9 +181,9 @@ mod tests {
         let mut new = create_target_with(&[(40, 5_000)], &[]).await;
         new.cluster = "successor".into();
         let catalogue = BackupCatalogue { incarnations: vec![old.clone(), new.clone()] };
-        let warning = capture_output(|out| write_newer_clusters(&catalogue, &old, out));
+        let warning = capture_output(|out| write_newer_clusters(&catalogue, &old, None, out));
         assert!(warning.contains("cluster successor has newer backups here"), "{warning}");
-        assert_eq!(capture_output(|out| write_newer_clusters(&catalogue, &new, out)), "");
+        assert_eq!(capture_output(|out| write_newer_clusters(&catalogue, &new, None, out)), "");
     }
 
     #[test]

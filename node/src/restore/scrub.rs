@@ -23,7 +23,6 @@ use raft_store::trust::keyring::{self, DataKeys};
 use raft_store_core::key::Key as _;
 use raft_store_core::layout::row_key;
 use raft_store_core::{StoreRequest, Table as _, View};
-use tokio::signal::unix::{SignalKind, signal};
 use woad_identity::authentication::password::{self, HashParams, PasswordHash};
 use woad_identity::restore::{
     ScrubCounts, ScrubFilter, ScrubSummary, audit_scrub, generate_realm_secrets, list_password_batches, scrub_steps,
@@ -32,6 +31,7 @@ use woad_identity::restore::{
 
 use super::preview::write_names;
 use super::rebuild_states::{RebuiltStates, boxed_step};
+use super::signals::wait_for_signal;
 use super::{RestoreCommandError, remove_dir_with_retries};
 use crate::config::Config;
 use crate::store::{ClusterMember, StoreOptions, UNREACHABLE_PEER_ADDRESS, default_opener};
@@ -109,14 +109,7 @@ impl ScrubRun {
 /// Exits this process on a signal. The partial restore is removed first, because it holds all users' data.
 fn clean_up_on_signal(dir: PathBuf) {
     tokio::spawn(async move {
-        let listen = |kind| signal(kind).ok();
-        let mut interrupt = listen(SignalKind::interrupt());
-        let mut terminate = listen(SignalKind::terminate());
-        tokio::select! {
-            Some(()) = async { interrupt.as_mut()?.recv().await } => {}
-            Some(()) = async { terminate.as_mut()?.recv().await } => {}
-            else => return,
-        }
+        wait_for_signal().await;
         if !COMPLETE_NAMES.iter().any(|name| dir.join(name).exists()) {
             remove_dir_with_retries(&dir);
         }

@@ -98,19 +98,23 @@ async fn check_held_end_times(node: &Node, realm: &Realm) -> Result<()> {
     Ok(())
 }
 
-fn now_seconds() -> Result<u64> {
+pub(crate) fn now_seconds() -> Result<u64> {
     Ok(SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs())
 }
 
 /// Formats a Unix time as an operator would type it.
-fn format_timestamp(seconds: u64) -> Result<String> {
+pub(crate) fn format_timestamp(seconds: u64) -> Result<String> {
     let output = Command::new("date").args(["-u", "-d", &format!("@{seconds}"), "+%Y-%m-%d %H:%M:%SZ"]).output()?;
     Ok(String::from_utf8(output.stdout)?.trim().to_owned())
 }
 
 /// Asserts that users created before the end of the second `until` exist and that users created after it do not.
 /// Returns both counts.
-fn check_restore_point(created: &[CreatedUser], existing: &BTreeSet<String>, until: u64) -> Result<(usize, usize)> {
+pub(crate) fn check_restore_point(
+    created: &[CreatedUser],
+    existing: &BTreeSet<String>,
+    until: u64,
+) -> Result<(usize, usize)> {
     let end = UNIX_EPOCH + Duration::from_secs(until + 1);
     let mut kept = 0;
     let mut discarded = 0;

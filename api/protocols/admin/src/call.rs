@@ -9,6 +9,7 @@ use raft_store_core::{Freshness, Read, Revision, StoreRequest, StoreResponse, St
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use woad_admin_api::configuration::MAX_SIMULATION_BYTES;
+use woad_admin_api::realm_restore::MAX_BATCH_REQUEST_BYTES;
 use woad_admin_api::{BodyRequirement, EmptyBody, Endpoint};
 use woad_http::form::parse_pairs;
 use woad_http::idempotency::IdempotencyKey;
@@ -122,8 +123,11 @@ pub(crate) async fn read_body(incoming: &mut IncomingRequest) -> Result<Bytes, R
     if !incoming.has_body() {
         return Ok(Bytes::new());
     }
-    let is_simulation = incoming.parts.uri.path().ends_with("/configuration/simulate");
-    let limit = if is_simulation { MAX_SIMULATION_BYTES } else { MAX_JSON_BYTES };
+    let limit = match incoming.parts.uri.path() {
+        path if path.ends_with("/configuration/simulate") => MAX_SIMULATION_BYTES,
+        path if path.ends_with("/restore/batches") => MAX_BATCH_REQUEST_BYTES,
+        _ => MAX_JSON_BYTES,
+    };
     incoming.read_bytes(MediaType::Json, limit).await.map_err(|error| to_rejection(&error.into()))
 }
 

@@ -76,6 +76,7 @@ mod outbox_test;
 mod path;
 mod realm_deletion;
 mod realm_issuer;
+mod realm_restore;
 mod realms;
 #[cfg(test)]
 mod references_test;
@@ -220,6 +221,12 @@ fn add_realm_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(realm::DELETE, realm_deletion::delete)
         .with(realm::RECOVER, realm_deletion::recover)
         .with(realm::PURGE, realm_deletion::purge)
+        .with(woad_admin_api::realm_restore::BEGIN, realm_restore::begin)
+        .with(woad_admin_api::realm_restore::SHOW, realm_restore::show)
+        .with(woad_admin_api::realm_restore::CANCEL, realm_restore::cancel)
+        .with(woad_admin_api::realm_restore::RENEW, realm_restore::renew)
+        .with(woad_admin_api::realm_restore::UPLOAD, realm_restore::upload)
+        .with(woad_admin_api::realm_restore::COMMIT, realm_restore::commit)
         .with(realm::PREVIEW_ISSUER, realm_issuer::preview)
         .with(realm::SET_ISSUER, realm_issuer::set)
         .with(realm::RETIRE_ISSUER, realm_issuer::retire)

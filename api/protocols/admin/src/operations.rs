@@ -8,7 +8,7 @@ use http::{Method, StatusCode};
 use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
 use serde_json::json;
-use woad_admin_api::{BodyRequirement, EmptyBody, Endpoint, realm};
+use woad_admin_api::{BodyRequirement, EmptyBody, Endpoint, realm, realm_restore};
 use woad_http::operation::{OpenApiDocument, OperationResponse, OperationSpec};
 use woad_http::{ErrorFormat, Problem, Route, RouteRequirement, Routes, Services, WithPath};
 use woad_identity::access::Permission;
@@ -18,8 +18,8 @@ use crate::call::{AdminCall, ClusterCall, NodeCall};
 use crate::login::LoginCall;
 
 const OPENAPI_PATH: &str = "/v1/openapi.json";
-/// The only operations that accept a deleted realm.
-const DELETED_REALM_PATHS: [&str; 2] = [realm::RECOVER.path, realm::PURGE.path];
+/// The path prefixes of the only operations that accept a realm that is deleted or being restored.
+const OUT_OF_SERVICE_PATHS: [&str; 3] = [realm::RECOVER.path, realm::PURGE.path, realm_restore::BEGIN.path];
 
 /// The registered operations, as routes and as entries in the OpenAPI document.
 pub(crate) struct OperationRegistry {
@@ -64,7 +64,7 @@ impl OperationRegistry {
         let route_handler = move |_: AdminState, WithPath(call, path): WithPath<ClusterCall, P>| {
             let handler = handler.clone();
             async move {
-                if !DELETED_REALM_PATHS.contains(&endpoint.path) {
+                if !OUT_OF_SERVICE_PATHS.iter().any(|prefix| endpoint.path.starts_with(prefix)) {
                     call.check_realm_not_deleted().await?;
                 }
                 let age = call.age.clone();

@@ -7,6 +7,7 @@ use raft_store_core::{AbortError, ClusterLevel, Freshness, Read as _, StoredReco
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::realm::{CreateRealmRequest, UpdateRealmRequest};
+use woad_admin_api::realm_restore::RealmRestoreStatus;
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::RealmId;
@@ -155,6 +156,9 @@ pub(crate) struct ListRealmsResponse {
     /// The realms that are deleted but not yet removed; omitted if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     deleted: Vec<DeletedRealmView>,
+    /// The realms that are being restored; omitted if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    restoring: Vec<RealmRestoreStatus>,
 }
 
 /// Handles `GET /v1/realms`.
@@ -164,6 +168,7 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRealmsResponse>, Pr
         Ok(ListRealmsResponse {
             realms: realms.iter().map(|realm| RealmView::from_stored(view, realm)).collect::<Result<_, _>>()?,
             deleted: realm::list_deleted(view)?.into_iter().map(DeletedRealmView::from).collect(),
+            restoring: crate::realm_restore::list_running(view, &call.caller)?,
         })
     });
     response.await.map(Json)

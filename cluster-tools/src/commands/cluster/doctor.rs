@@ -81,6 +81,10 @@ pub(in crate::commands) fn collect_findings(status: &Value, now_ms: u64) -> Vec<
     out.extend(array_field(status, "overdue_purges").iter().filter_map(Value::as_str).map(|realm| {
         format!("the deleted realm {realm} should have been purged hours ago: look for its ID in the leader's log")
     }));
+    out.extend(array_field(status, "realm_restores").iter().filter_map(|restore| {
+        let (realm, problem) = (format_cell(restore, "realm"), restore.get("problem")?.as_str()?);
+        Some(format!("realm {realm} is out of service, because its restore waits until this is resolved: {problem}"))
+    }));
     out.extend(array_field(status, "without_certificates").iter().map(|entry| {
         let [realm, port, remedy] = ["realm", "port", "remedy"].map(|name| format_cell(entry, name));
         format!(

@@ -2,6 +2,7 @@
 
 mod deletion;
 mod issuer;
+mod restore;
 
 use std::path::PathBuf;
 
@@ -26,7 +27,7 @@ use crate::table::{array_field, extract_rows, format_cell, render_columns, rende
 pub(crate) enum RealmCommand {
     /// Create a realm with its first signing keys.
     Create(CreateRealmArgs),
-    /// List all realms, and the deleted ones with their purge times.
+    /// List all realms, the deleted ones with their purge times, and running restores.
     List,
     /// Show a realm with its settings.
     Show(ShowRealmArgs),
@@ -42,6 +43,8 @@ pub(crate) enum RealmCommand {
     Recover(deletion::RecoverRealmArgs),
     /// Permanently remove a deleted realm's data now.
     Purge(deletion::PurgeRealmArgs),
+    /// Cancel a restore of one realm (woad restore --realm) before it replaces any data.
+    CancelRestore(restore::CancelRestoreArgs),
 }
 
 #[derive(Args)]
@@ -109,6 +112,9 @@ pub(crate) async fn find_only_realm(connection: &ConnectionArgs) -> Result<Strin
     let ids: Vec<String> = array_field(&response, "realms").iter().map(|realm| format_cell(realm, "id")).collect();
     match ids.as_slice() {
         [only] => Ok(only.clone()),
+        [] if !array_field(&response, "restoring").is_empty() => {
+            Err(CliError::Usage("the realm is being restored; woadctl realm list shows the progress".to_owned()))
+        }
         [] if !array_field(&response, "deleted").is_empty() => {
             Err(CliError::Usage("every realm is deleted; woadctl realm recover ID recovers one".to_owned()))
         }
@@ -128,7 +134,9 @@ pub(crate) async fn run(operator: &OperatorContext, command: RealmCommand) -> Re
         RealmCommand::List => {
             let render_table = |response: &Value| {
                 let rows = extract_rows(response, "realms", &["id", "issuer", "hosts", "created_ms"]);
-                render_columns(&["ID", "ISSUER", "HOSTS", "CREATED"], &rows) + &deletion::render_deleted(response)
+                render_columns(&["ID", "ISSUER", "HOSTS", "CREATED"], &rows)
+                    + &deletion::render_deleted(response)
+                    + &restore::render_restoring(response)
             };
             operator.call_and_show(ApiCall::new(&LIST, &[]), render_table).await
         }
@@ -139,6 +147,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: RealmCommand) -> Re
         RealmCommand::Delete(args) => deletion::delete(operator, args).await,
         RealmCommand::Recover(args) => deletion::recover(operator, args).await,
         RealmCommand::Purge(args) => deletion::purge(operator, args).await,
+        RealmCommand::CancelRestore(args) => restore::cancel(operator, args).await,
     }
 }
 

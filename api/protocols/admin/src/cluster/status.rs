@@ -143,6 +143,9 @@ pub(crate) struct ClusterStatusView {
     /// The deleted realms that still exist long after their purge time; omitted if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     overdue_purges: Vec<String>,
+    /// The realms that are being restored; omitted if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    realm_restores: Vec<woad_admin_api::realm_restore::RealmRestoreStatus>,
     /// The status of scheduled backups; null if there is no schedule or its status is not known yet.
     backups: Option<BackupStatus>,
 }
@@ -180,6 +183,8 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatusView>, Pro
     let without_certificates =
         call.read_at(Freshness::Local, |view| Ok(find_unreachable_certificate_logins(&call, view)?)).await;
     let overdue_purges = call.read_at(Freshness::Local, |view| Ok(list_overdue_purges(view)?)).await;
+    let restores =
+        call.read_at(Freshness::Local, |view| Ok(crate::realm_restore::list_running(view, &call.caller)?)).await;
     let members = status.members.into_iter().map(|member| ClusterMemberView {
         id: member.id.0,
         peer_address: member.peer_address,
@@ -229,6 +234,7 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatusView>, Pro
         reverted_restrictions: reverted.unwrap_or_default(),
         unreachable_certificate_logins: without_certificates.unwrap_or_default(),
         overdue_purges: overdue_purges.unwrap_or_default(),
+        realm_restores: restores.unwrap_or_default(),
         backups: call.node()?.backups.as_ref().and_then(|backups| backups.status()),
     }))
 }

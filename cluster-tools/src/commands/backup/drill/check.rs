@@ -115,7 +115,8 @@ async fn check_health(copy: &RestoredCopy) -> Result<String, CliError> {
 fn without_operational_findings(mut status: Value) -> Value {
     if let Some(status) = status.as_object_mut() {
         status.retain(|name, _| {
-            !["members", "held_end_dates", "reverted_restrictions", "overdue_purges"].contains(&name.as_str())
+            !["members", "held_end_dates", "reverted_restrictions", "overdue_purges", "realm_restores"]
+                .contains(&name.as_str())
                 && !name.starts_with("backup")
         });
         status.insert("custody_confirmed".to_owned(), json!(true));
