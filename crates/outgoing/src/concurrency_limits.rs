@@ -1,4 +1,7 @@
-//! Limits the number of concurrent requests per server and per purpose.
+//! Limits the number of concurrent requests per server, realm and purpose.
+//!
+//! A few realms with hanging servers can occupy all shared slots. Every other realm then gets one overflow slot, so
+//! that its requests proceed one at a time instead of timing out while they wait.
 
 use std::collections::HashMap;
 use std::io;
@@ -12,11 +15,16 @@ use woad_admission::SourceAddress;
 /// The number of connections for webhooks, and separately for event subscriptions, on a node that has no file
 /// descriptors to spare.
 pub const MIN_DELIVERY_CONNECTIONS: usize = 32;
+/// The number of realms that can each have one connection beyond the limit of a full pool.
+pub const OVERFLOW_CONNECTIONS: usize = 32;
+/// The number of realms that can each have one DNS lookup beyond the limit. It is small, because the lookups of all
+/// purposes must fit into the runtime's 512 blocking threads.
+const OVERFLOW_LOOKUPS: usize = 8;
 
 /// Limits on the concurrent requests of one purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ConcurrencyLimits {
-    /// The total number of connections.
+    /// The total number of connections, without [`OVERFLOW_CONNECTIONS`].
     pub connections: usize,
     /// Connections to one IP address.
     pub per_server: usize,
@@ -113,8 +121,12 @@ pub(crate) type RequestSlot = Vec<OwnedSemaphorePermit>;
 enum LimitedResource {
     Lookups,
     RealmLookups(String),
+    OverflowLookups,
+    RealmOverflowLookup(String),
     Connections,
     RealmConnections(String),
+    OverflowConnections,
+    RealmOverflowConnection(String),
     /// Servers are identified by IP address, because host names are free to create.
     Server(SourceAddress),
 }
@@ -132,8 +144,11 @@ impl SlotPool {
 
     /// Waits for a slot in which to resolve a name.
     pub(crate) async fn acquire_lookup(&self, requester: Requester<'_>) -> io::Result<RequestSlot> {
-        let realm_resource = requester.realm.map(str::to_owned).map(LimitedResource::RealmLookups);
-        self.acquire(requester.purpose, realm_resource.into_iter().chain([LimitedResource::Lookups])).await
+        let shared = [LimitedResource::Lookups];
+        let Some(realm) = requester.realm else { return self.acquire(requester.purpose, shared).await };
+        let overflow = [LimitedResource::RealmOverflowLookup(realm.to_owned()), LimitedResource::OverflowLookups];
+        let allowance = LimitedResource::RealmLookups(realm.to_owned());
+        self.acquire_for_realm(requester.purpose, allowance, shared, overflow).await
     }
 
     /// Waits for a slot in which to connect to the server at these addresses.
@@ -142,21 +157,40 @@ impl SlotPool {
         requester: Requester<'_>,
         addresses: &[SocketAddr],
     ) -> io::Result<RequestSlot> {
-        let realm_resource = requester.realm.map(str::to_owned).map(LimitedResource::RealmConnections);
         let server = addresses.first().map_or(SourceAddress::Local, |address| SourceAddress::from_ip(address.ip()));
-        self.acquire(
-            requester.purpose,
-            realm_resource.into_iter().chain([LimitedResource::Server(server), LimitedResource::Connections]),
-        )
-        .await
+        let shared = [LimitedResource::Server(server), LimitedResource::Connections];
+        let Some(realm) = requester.realm else { return self.acquire(requester.purpose, shared).await };
+        let overflow =
+            [LimitedResource::RealmOverflowConnection(realm.to_owned()), LimitedResource::OverflowConnections];
+        let allowance = LimitedResource::RealmConnections(realm.to_owned());
+        self.acquire_for_realm(requester.purpose, allowance, shared, overflow).await
+    }
+
+    /// Acquires a permit of the realm's allowance, and then the shared or the overflow resources, whichever are free
+    /// first.
+    async fn acquire_for_realm<const N: usize>(
+        &self,
+        purpose: RequestPurpose,
+        allowance: LimitedResource,
+        shared: [LimitedResource; N],
+        overflow: [LimitedResource; 2],
+    ) -> io::Result<RequestSlot> {
+        let mut slot = self.acquire(purpose, [allowance]).await?;
+        let permits = tokio::select! {
+            biased;
+            permits = self.acquire(purpose, shared) => permits,
+            permits = self.acquire(purpose, overflow) => permits,
+        };
+        slot.extend(permits?);
+        Ok(slot)
     }
 
     /// Acquires a permit for each resource. The shared resource comes last, so that a request waiting for its realm or
     /// server holds nothing that others need.
-    async fn acquire(
+    async fn acquire<const N: usize>(
         &self,
         purpose: RequestPurpose,
-        resources: impl Iterator<Item = LimitedResource>,
+        resources: [LimitedResource; N],
     ) -> io::Result<RequestSlot> {
         let mut slot = RequestSlot::new();
         for resource in resources {
@@ -174,6 +208,9 @@ impl SlotPool {
             LimitedResource::RealmLookups(_) => limits.dns_lookups / 2,
             LimitedResource::RealmConnections(_) => limits.per_realm,
             LimitedResource::Server(_) => limits.per_server,
+            LimitedResource::OverflowLookups => OVERFLOW_LOOKUPS,
+            LimitedResource::OverflowConnections => OVERFLOW_CONNECTIONS,
+            LimitedResource::RealmOverflowLookup(_) | LimitedResource::RealmOverflowConnection(_) => 1,
         };
         let mut in_use = self.in_use.lock().unwrap_or_else(PoisonError::into_inner);
         // Drop unused semaphores. Every request that waits for a slot or has one holds a reference.
@@ -246,5 +283,41 @@ mod tests {
         }
         hanging.push(acquire_all(async || slots.acquire_lookup(RequestPurpose::IdentitySources.into()).await).await);
         assert_eq!(hanging.iter().map(Vec::len).collect::<Vec<_>>(), [64, 16, 64, 16, 64]);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn realms_that_fill_a_pool_leave_every_other_realm_a_slot() {
+        // The last byte of the IP address of each realm's server, and the number of connections that the realm gets.
+        for (purpose, servers, expected) in [
+            (RequestPurpose::Subscriptions, [1, 2, 3, 4, 5, 6], [16, 16, 1, 1, 1, 1]),
+            (RequestPurpose::Metadata, [1, 2, 3, 4, 5, 6], [8, 8, 8, 8, 1, 1]),
+            (RequestPurpose::Metadata, [1, 1, 1, 1, 1, 2], [8, 8, 1, 1, 1, 8]),
+        ] {
+            let slots = SlotPool::new(32);
+            let mut hanging = Vec::new();
+            for (realm, server) in ["a", "b", "c", "d", "e", "f"].into_iter().zip(servers) {
+                let requester = Requester { purpose, realm: Some(realm) };
+                let server = [SocketAddr::from(([127, 0, 0, server], 443))];
+                hanging.push(acquire_all(async || slots.acquire_connection(requester, &server).await).await);
+            }
+            assert_eq!(hanging.iter().map(Vec::len).collect::<Vec<_>>(), expected, "{purpose:?}");
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn overflow_lookups_are_limited_and_can_be_reused() {
+        let slots = SlotPool::new(32);
+        let acquire_for = async |number: usize| {
+            let realm = number.to_string();
+            let requester = Requester { purpose: RequestPurpose::Subscriptions, realm: Some(realm.as_str()) };
+            acquire_all(async || slots.acquire_lookup(requester).await).await
+        };
+        let mut hanging = Vec::new();
+        for number in 0..11 {
+            hanging.push(acquire_for(number).await);
+        }
+        assert_eq!(hanging.iter().map(Vec::len).collect::<Vec<_>>(), [32, 32, 1, 1, 1, 1, 1, 1, 1, 1, 0]);
+        hanging[2].clear();
+        assert_eq!(acquire_for(10).await.len(), 1);
     }
 }

@@ -29,7 +29,9 @@ mod test_server;
 
 pub use address::{SpecialAddressKind, classify_address};
 pub use client::{OutgoingClient, OutgoingRequest};
-pub use concurrency_limits::{ConcurrencyLimits, MIN_DELIVERY_CONNECTIONS, RequestPurpose, Requester};
+pub use concurrency_limits::{
+    ConcurrencyLimits, MIN_DELIVERY_CONNECTIONS, OVERFLOW_CONNECTIONS, RequestPurpose, Requester,
+};
 pub use connection_pool::ConnectionPool;
 pub use email::{
     EmailDeliveryError, InvalidSenderError, OutgoingEmail, PendingDelivery, SmtpClient, SmtpOAuthSettings, SmtpSecret,

@@ -10,7 +10,8 @@ use super::pool::{ConnectionPool, TrafficClass};
 
 /// The maximum number of emails that are sent concurrently, not counting stalled ones.
 pub const MAX_CONCURRENT_EMAILS: usize = 4;
-/// The maximum number of connections to the SMTP server, including those of stalled emails.
+/// The maximum number of connections to the SMTP server, including those of stalled emails, but not overflow
+/// connections.
 pub const MAX_SMTP_CONNECTIONS: usize = 16;
 /// The maximum number of webhooks that one realm sends to one server concurrently.
 pub const WEBHOOKS_PER_QUEUE: usize = 2;
@@ -160,7 +161,7 @@ impl DeliveryLanes {
         is_first_failure
     }
 
-    pub(super) const fn is_empty(&self) -> bool {
+    pub(super) fn is_empty(&self) -> bool {
         self.smtp_pool.is_idle() && self.webhook_pool.is_idle()
     }
 }
@@ -225,6 +226,35 @@ mod tests {
             advance(STALLED_AFTER).await;
         }
         assert_eq!(started, [4, 4, 0, 4]);
+    }
+
+    /// Starts emails that all stall, until no more start. Returns their number.
+    async fn stall_all(lanes: &mut DeliveryLanes, realm: &str, priority: Priority) -> usize {
+        let queue = emails(realm);
+        let mut total = 0;
+        loop {
+            let started =
+                (0..50).filter(|number| lanes.try_acquire(&queue, priority, &message(&queue, *number))).count();
+            if started == 0 {
+                return total;
+            }
+            total += started;
+            (0..50).for_each(|number| lanes.record_smtp_reached(&message(&queue, number)));
+            advance(STALLED_AFTER).await;
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn realm_whose_emails_of_all_priorities_stall_leaves_every_other_realm_a_connection() {
+        let mut lanes = DeliveryLanes::new(32);
+        let mut started = Vec::new();
+        for priority in [Priority::Bulk, Priority::Lifecycle, Priority::Notice, Priority::Urgent] {
+            started.push(stall_all(&mut lanes, "cms", priority).await);
+        }
+        for realm in ["atlas", "alice"] {
+            started.push(stall_all(&mut lanes, realm, Priority::Notice).await);
+        }
+        assert_eq!(started, [6, 3, 2, 3, 1, 1]);
     }
 
     #[tokio::test(start_paused = true)]

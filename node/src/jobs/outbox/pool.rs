@@ -1,8 +1,9 @@
 //! Shares a limited number of connections, so that hanging attempts leave some for other realms and priorities.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use woad_identity::events::outbox::Priority;
+use woad_outgoing::OVERFLOW_CONNECTIONS;
 
 /// A class of attempts that share one connection allowance.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -16,15 +17,20 @@ pub(super) struct TrafficClass {
 /// A pool in which a class gets another connection only while it holds fewer than are free, so it leaves half of those
 /// that it finds, rounded down. The last quarter is reserved for urgent messages to destinations that are not known to
 /// be down.
+///
+/// A realm that has no connection and finds none free gets an overflow connection beyond the limit, unless its
+/// destination is known to be down.
 pub(super) struct ConnectionPool {
     limit: usize,
     in_use: usize,
     by_class: BTreeMap<TrafficClass, usize>,
+    /// The classes that have an overflow connection, which the fields above do not count.
+    overflow: BTreeSet<TrafficClass>,
 }
 
 impl ConnectionPool {
     pub(super) const fn new(limit: usize) -> Self {
-        Self { limit, in_use: 0, by_class: BTreeMap::new() }
+        Self { limit, in_use: 0, by_class: BTreeMap::new(), overflow: BTreeSet::new() }
     }
 
     /// Acquires a connection if the class is allowed another one.
@@ -32,14 +38,25 @@ impl ConnectionPool {
         let reserved = if class.is_retry || class.priority > Priority::Urgent { self.limit / 4 } else { 0 };
         let free = self.limit.saturating_sub(self.in_use + reserved);
         if self.by_class.get(class).copied().unwrap_or_default() >= free {
-            return false;
+            return self.acquire_overflow(class);
         }
         *self.by_class.entry(class.clone()).or_default() += 1;
         self.in_use += 1;
         true
     }
 
+    fn acquire_overflow(&mut self, class: &TrafficClass) -> bool {
+        if class.is_retry || self.overflow.len() >= OVERFLOW_CONNECTIONS {
+            return false;
+        }
+        let has_connection = self.by_class.keys().chain(&self.overflow).any(|held| held.realm == class.realm);
+        !has_connection && self.overflow.insert(class.clone())
+    }
+
     pub(super) fn release(&mut self, class: TrafficClass) {
+        if self.overflow.remove(&class) {
+            return;
+        }
         let Some(count) = self.by_class.remove(&class) else { return };
         self.in_use -= 1;
         if count > 1 {
@@ -47,8 +64,8 @@ impl ConnectionPool {
         }
     }
 
-    pub(super) const fn is_idle(&self) -> bool {
-        self.in_use == 0
+    pub(super) fn is_idle(&self) -> bool {
+        self.in_use == 0 && self.overflow.is_empty()
     }
 }
 
@@ -78,11 +95,28 @@ mod tests {
 
     #[test]
     fn reminders_and_retries_of_any_number_of_realms_leave_the_reserve() {
-        for (priority, is_retry) in [(Priority::Bulk, false), (Priority::Revocation, true)] {
+        for (priority, is_retry, overflow) in
+            [(Priority::Bulk, false, OVERFLOW_CONNECTIONS), (Priority::Revocation, true, 0)]
+        {
             let mut pool = ConnectionPool::new(16);
             let class = |realm: u8| TrafficClass { realm: realm.to_string(), priority, is_retry };
             let taken_count: usize = (0..50).map(|realm| take_all(&mut pool, &class(realm))).sum();
-            assert_eq!([taken_count, take_all(&mut pool, &urgent_class(0))], [12, 2]);
+            assert_eq!([taken_count, take_all(&mut pool, &urgent_class(0))], [12 + overflow, 2]);
         }
+    }
+
+    #[test]
+    fn realms_that_fill_the_pool_leave_every_other_realm_a_connection() {
+        let mut pool = ConnectionPool::new(4);
+        let classes = [1, 2, 3, 4, 5].map(urgent_class);
+        let taken_counts = classes.each_ref().map(|class| take_all(&mut pool, class));
+        assert_eq!(taken_counts, [2, 1, 1, 1, 1]);
+        pool.release(urgent_class(5));
+        assert_eq!(classes.each_ref().map(|class| take_all(&mut pool, class)), [0, 0, 0, 0, 1]);
+        for (class, count) in classes.iter().zip(taken_counts) {
+            assert!(!pool.is_idle());
+            (0..count).for_each(|_| pool.release(class.clone()));
+        }
+        assert!(pool.is_idle());
     }
 }

@@ -32,6 +32,11 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
             "the server may never respond",
         ),
         (
+            "Connections beyond the limit of a full pool, one for each realm",
+            woad_outgoing::OVERFLOW_CONNECTIONS.to_string(),
+            "realms with hanging servers must not keep another realm from its turn",
+        ),
+        (
             "Emails to one recipient triggered by anonymous requests",
             format!("{}, then one every 20 min", email_rate_limit::ADDRESS_BURST),
             "enough for a lost link, but not for a flood",
