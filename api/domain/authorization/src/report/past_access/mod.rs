@@ -52,11 +52,12 @@ struct PastAccessReport {
 
 impl PastAccessReport {
     fn start(&self, view: &View<'_>, chain: &AuditChain) -> Result<ReportPhase, AbortError> {
-        if audit::count_unindexed(view, chain)? > MAX_UNINDEXED_EVENTS {
+        let unindexed = audit::count_unindexed(view, chain)?;
+        if unindexed > MAX_UNINDEXED_EVENTS {
             return Ok(ReportPhase::ReplayAll(0));
         }
         let end = audit::first_event_at(view, chain.name(), Timestamp(self.time_ms).plus_ms(1))?;
-        Ok(ReportPhase::Search(Box::new(RelevantEvents::new(&self.filter, end))))
+        Ok(ReportPhase::Search(Box::new(RelevantEvents::start(view, chain, &self.filter, end, unindexed)?)))
     }
 
     fn replay(&mut self, events: &[StoredEvent], table: &mut ReportTable) {

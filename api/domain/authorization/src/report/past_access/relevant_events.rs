@@ -2,11 +2,12 @@
 //! from a group or role to its users, and from each user to their groups and roles.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use memchr::memmem;
 use raft_store_core::audit::StoredEvent;
 use raft_store_core::{AbortError, AuditChain, View};
-use woad_identity::events::audit::{self, AuditTerm, EventQuery};
+use woad_identity::events::audit::{self, AuditTerm, EventBatch, EventQuery};
 use woad_identity::users::admin_role::RoleHolder;
 use woad_identity::users::app_role::RoleName;
 use woad_identity::{GroupId, UserId};
@@ -112,17 +113,27 @@ pub(super) enum SearchProgress {
 /// The search for the events of one report, and its result.
 #[derive(Debug)]
 pub(super) struct RelevantEvents {
-    /// The number of the first event after the report's time.
-    end: u64,
+    /// The last events up to the report's time. The index may not cover them yet, so they are read once for all topics.
+    newest: Arc<EventBatch>,
     topics: BTreeSet<Topic>,
-    /// The topics that are not fully searched, each with the event number before which its search continues.
-    pending: Vec<(Topic, u64)>,
+    /// The topics that are not fully searched, each with the event number before which its search continues, or `None`
+    /// if it has not started.
+    pending: Vec<(Topic, Option<u64>)>,
     events: BTreeMap<u64, StoredEvent>,
 }
 
 impl RelevantEvents {
-    pub(super) fn new(filter: &AccessFilter, end: u64) -> Self {
-        let mut search = Self { end, topics: BTreeSet::new(), pending: Vec::new(), events: BTreeMap::new() };
+    /// Starts a search among the events before the number `end`, in a chain with this many `unindexed` events.
+    pub(super) fn start(
+        view: &View<'_>,
+        chain: &AuditChain,
+        filter: &AccessFilter,
+        end: u64,
+        unindexed: u64,
+    ) -> Result<Self, AbortError> {
+        let query = EventQuery { terms: None, numbers: 0..end, limit: unindexed.clamp(1, EVENTS_PER_STEP) };
+        let newest = Arc::new(audit::find_events(view, chain, &query)?);
+        let mut search = Self { newest, topics: BTreeSet::new(), pending: Vec::new(), events: BTreeMap::new() };
         search.add(Topic::ErasedEvents);
         match filter {
             AccessFilter::User(id) => search.add(Topic::User(*id)),
@@ -131,7 +142,7 @@ impl RelevantEvents {
             AccessFilter::Application(id) => search.add(Topic::RolesOf(id.clone())),
             AccessFilter::Scope(_) => {}
         }
-        search
+        Ok(search)
     }
 
     fn add(&mut self, topic: Topic) {
@@ -141,7 +152,7 @@ impl RelevantEvents {
             self.add(Topic::ClientDeletion(role.application().to_owned()));
         }
         if self.topics.insert(topic.clone()) {
-            self.pending.push((topic, self.end));
+            self.pending.push((topic, None));
         }
     }
 
@@ -151,13 +162,17 @@ impl RelevantEvents {
         while examined < EVENTS_PER_STEP {
             let Some((topic, before)) = self.pending.pop() else { return Ok(SearchProgress::Complete) };
             let (term, text) = topic.search_key();
-            let query = EventQuery { terms: Some(&[term]), numbers: 0..before, limit: EVENTS_PER_STEP };
-            let batch = audit::find_events(view, chain, &query)?;
+            let batch = if let Some(before) = before {
+                let query = EventQuery { terms: Some(&[term]), numbers: 0..before, limit: EVENTS_PER_STEP };
+                Arc::new(audit::find_events(view, chain, &query)?)
+            } else {
+                Arc::clone(&self.newest)
+            };
             // A search without results still costs several reads.
             examined += batch.events.len() as u64 + 10;
-            self.pending.extend(batch.next.map(|next| (topic.clone(), next)));
+            self.pending.extend(batch.next.map(|next| (topic.clone(), Some(next))));
             let finder = memmem::Finder::new(&text);
-            for event in batch.events.into_iter().filter(|event| finder.find(&event.body).is_some()) {
+            for event in batch.events.iter().filter(|event| finder.find(&event.body).is_some()) {
                 self.examine(&topic, event);
             }
         }
@@ -165,12 +180,12 @@ impl RelevantEvents {
         Ok(if is_too_large { SearchProgress::TooLarge } else { SearchProgress::InProgress })
     }
 
-    fn examine(&mut self, topic: &Topic, stored: StoredEvent) {
+    fn examine(&mut self, topic: &Topic, stored: &StoredEvent) {
         if *topic == Topic::ErasedEvents {
             // One is enough to mark the report as incomplete.
             if stored.body.is_empty() {
                 self.pending.retain(|(pending, _)| pending != topic);
-                self.events.insert(stored.number, stored);
+                self.events.insert(stored.number, stored.clone());
             }
             return;
         }
@@ -182,7 +197,7 @@ impl RelevantEvents {
             self.add(further);
         }
         if topic.needs(&event) {
-            self.events.insert(stored.number, stored);
+            self.events.insert(stored.number, stored.clone());
         }
     }
 

@@ -107,6 +107,24 @@ fn past_access_of_one_user_reads_no_more_in_a_longer_chain() {
 }
 
 #[test]
+fn unindexed_events_are_read_once_for_all_topics() {
+    let fixture = Fixture::new();
+    fixture.define_role("wiki/reader", &[]);
+    fixture.join(MIRA, fixture.create_group(1, "cms", None));
+    fixture.grant_role("wiki/reader", Group(gid(1)));
+    let count_reads = |added: u64| {
+        add_other_events(&fixture, usize::try_from(added).unwrap());
+        let before = fixture.memory_store.pairs_read();
+        let table = run_from(&fixture, ReportPhase::Start, &AccessFilter::User(MIRA), hour(0));
+        assert_eq!((table.complete, table.rows.len()), (true, 2));
+        fixture.memory_store.pairs_read() - before
+    };
+    let existing = fixture.memory_store.with_view(|view| view.audit_head(vo().as_str())).unwrap().count;
+    let (indexed, with_tail) = (count_reads(2 * audit::BLOCK_SIZE - existing), count_reads(100));
+    assert!(with_tail < indexed + 200, "{indexed} reads, and then {with_tail}");
+}
+
+#[test]
 fn erased_event_makes_a_report_from_the_index_incomplete() {
     let fixture = Fixture::new();
     add_other_events(&fixture, 300);
