@@ -146,10 +146,11 @@ bench: bench-quick ## run all benchmarks (over an hour) and write the results to
 	@$(SH) 'WOAD_BENCH_JSON=docs/performance-large.json exec "$$CARGO_TARGET_DIR/release/woad-benches" large $(LARGE)'
 	@$(SH) 'WOAD_BENCH_JSON=docs/performance-backup.json WOAD_PEERS="$$(scripts/peers.sh)" \
 		exec "$$CARGO_TARGET_DIR/release/woad-benches" backup $(USERS)'
-	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" directory'
-	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" decisions'
-	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" saml-idps'
+	@$(SH) 'unset WOAD_BENCH_JSON; exec "$$CARGO_TARGET_DIR/release/woad-benches" directory'
+	@$(SH) 'unset WOAD_BENCH_JSON; exec "$$CARGO_TARGET_DIR/release/woad-benches" decisions'
+	@$(SH) 'unset WOAD_BENCH_JSON; exec "$$CARGO_TARGET_DIR/release/woad-benches" saml-idps'
 	@python3 scripts/performance.py tables
+	@$(SH) 'unset WOAD_BENCH_JSON; exec "$$CARGO_TARGET_DIR/release/woad-benches" realm-size'
 
 .PHONY: bench-lists
 bench-lists: bench-build ## compare lists of 10⁶ users and memberships with lists of 10³; USERS=100000 sets the size

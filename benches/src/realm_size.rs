@@ -1,9 +1,10 @@
 //! The CPU time that a node spends on operations with a small result, in a large realm and in one a tenth of its size.
 
+mod group_deletion;
 mod operations;
 mod sized_realm;
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::ensure;
 use woad_tests::{TestCa, WebhookServer, free_address};
@@ -19,6 +20,8 @@ use crate::runner;
 
 /// The highest acceptable ratio of an operation's cost in the large realm to its cost in the small one.
 const TARGET_RATIO: f64 = 2.0;
+/// How many times larger the large realm is than the small one.
+const SIZE_RATIO: usize = 10;
 /// The smallest large realm. A tenth of it still has enough users for all runs to erase some.
 const MIN_USERS: usize = 10_000;
 
@@ -27,8 +30,13 @@ async fn measure(operation: Operation, realm: &SizedRealm) -> anyhow::Result<f64
     let prepared = operation.prepare(realm).await?;
     let process = realm.cluster.leader()?.process_id()?;
     let before = ThreadTimes::capture(process)?;
+    let started = Instant::now();
     let count = Box::pin(operation.run(realm, prepared)).await?;
-    let cpu_time = ThreadTimes::capture(process)?.since(&before);
+    let mut cpu_time = ThreadTimes::capture(process)?.since(&before);
+    if matches!(operation, Operation::GroupDeletion) {
+        let waiting = Box::pin(group_deletion::measure_waiting(realm, started.elapsed())).await?;
+        cpu_time = cpu_time.saturating_sub(waiting);
+    }
     Ok(cpu_time.as_secs_f64() * 1e6 / f64::from(u32::try_from(count)?))
 }
 
@@ -65,8 +73,8 @@ pub(crate) fn run(users: usize) -> anyhow::Result<()> {
         let scim_target = WebhookServer::start(address, &ca, dir, Duration::ZERO).await?;
         scim_target.respond_with(200, &serde_json::json!({ "id": "1" }));
         let scim_url = format!("https://{address}/scim");
-        let small = Box::pin(SizedRealm::create(&dir.join("small"), users / 10, &outgoing, &scim_url)).await?;
-        let large = Box::pin(SizedRealm::create(&dir.join("large"), users, &outgoing, &scim_url)).await?;
+        let small = Box::pin(SizedRealm::create(&dir.join("small"), users, SIZE_RATIO, &outgoing, &scim_url)).await?;
+        let large = Box::pin(SizedRealm::create(&dir.join("large"), users, 1, &outgoing, &scim_url)).await?;
         wait_until_idle(&large.cluster).await?;
         for (name, operation) in OPERATIONS {
             print_progress(&format!("measuring {name}"));

@@ -8,19 +8,19 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use http::StatusCode;
 use serde_json::{Value, json};
 
+use super::group_deletion;
 use super::sized_realm::{SUBSCRIPTIONS, SizedRealm};
 use crate::harness::{request_with_token, token_request};
 use crate::lists::clients::client_name;
-use crate::lists::groups::{GROUPS_PATH, MEMBERS_PER_GROUP, create_group_request, resource_ids};
 use crate::load::{self, CountedWorkload, LoadTarget, MintWorkload, OnceWorkload, RequestSpec};
-use crate::scim::{list_path, user_name};
+use crate::scim::user_name;
 
 /// The number of requests in a run. For searches it exceeds the number that a node caches.
 const REQUESTS: usize = 100;
 /// The number of users that a run erases.
 const ERASURES: usize = 20;
 /// The interval at which a job's progress is checked, and the time within which it must finish.
-const JOB_POLLING: (Duration, Duration) = (Duration::from_millis(250), Duration::from_secs(300));
+pub(super) const JOB_POLLING: (Duration, Duration) = (Duration::from_millis(250), Duration::from_secs(300));
 
 /// An operation, or several of the same kind.
 #[derive(Clone, Copy)]
@@ -57,7 +57,7 @@ pub(super) const OPERATIONS: [(&str, Operation); 13] = [
 ];
 
 impl Operation {
-    /// Does the work that is not measured. Returns the token, list position or group ID that the operation needs.
+    /// Does the work that is not measured. Returns the token, list position or group IDs that the operation needs.
     pub(super) async fn prepare(self, realm: &SizedRealm) -> anyhow::Result<String> {
         let client = realm.cluster.target(realm.cluster.leader()?)?;
         match self {
@@ -74,7 +74,7 @@ impl Operation {
                 tokio::time::sleep(Duration::from_millis(1500)).await;
                 Ok(claims.get("position").context("no position")?.to_string())
             }
-            Self::GroupDeletion => create_large_group(realm).await,
+            Self::GroupDeletion => group_deletion::create_groups(realm).await,
             _ => Ok(String::new()),
         }
     }
@@ -103,12 +103,12 @@ impl Operation {
             }
             Self::ScimPass => run_scim_passes(realm).await,
             Self::Erasure => erase_users(realm).await,
-            Self::GroupDeletion => delete_group(realm, &prepared).await,
+            Self::GroupDeletion => group_deletion::delete_groups(realm, &prepared).await,
         }
     }
 }
 
-async fn wait_for(job: &str, is_done: impl AsyncFn() -> anyhow::Result<bool>) -> anyhow::Result<()> {
+pub(super) async fn wait_for(job: &str, is_done: impl AsyncFn() -> anyhow::Result<bool>) -> anyhow::Result<()> {
     let (interval, timeout) = JOB_POLLING;
     let started = Instant::now();
     while started.elapsed() < timeout {
@@ -163,41 +163,4 @@ async fn erase_users(realm: &SizedRealm) -> anyhow::Result<usize> {
         }
     }
     Ok(ERASURES)
-}
-
-/// Creates a group with a tenth of the users, and returns its ID.
-async fn create_large_group(realm: &SizedRealm) -> anyhow::Result<String> {
-    let target = &realm.provisioning;
-    let created: Value = serde_json::from_slice(target.send(0, &create_group_request("large", &[])).await?.body())?;
-    let id = created.get("id").and_then(Value::as_str).with_context(|| created.to_string())?;
-    for first in (1..=realm.users / 10).step_by(MEMBERS_PER_GROUP) {
-        let page = RequestSpec::get(list_path(&format!("sortBy=userName&attributes=userName&startIndex={first}")));
-        let users = resource_ids(&serde_json::from_slice(target.send(0, &page).await?.body())?);
-        let members: Vec<Value> = users.iter().map(|id| json!({ "value": id })).collect();
-        let patch = json!({
-            "schemas": ["urn:ietf:params:scim:api:messages:2.0:PatchOp"],
-            "Operations": [{"op": "add", "path": "members", "value": members}],
-        });
-        let request = RequestSpec::get(format!("{GROUPS_PATH}/{id}?attributes=id")).patch(patch.to_string().into());
-        let status = target.send(0, &request).await?.status();
-        ensure!(status.is_success(), "adding members failed with {status}");
-    }
-    crate::lists::wait_until_idle(&realm.cluster).await?;
-    Ok(id.to_owned())
-}
-
-async fn count_deletion_steps(realm: &SizedRealm) -> anyhow::Result<usize> {
-    let metrics = realm.admin()?.get("/metrics").await?.body;
-    let counter = metrics.lines().find(|line| line.contains("\"group_deletion\"") && line.contains("\"done\""));
-    Ok(counter.and_then(|line| line.rsplit_once(' ')).context("no counter of deletion steps")?.1.parse()?)
-}
-
-async fn delete_group(realm: &SizedRealm, id: &str) -> anyhow::Result<usize> {
-    // Each step of the job removes a hundred memberships.
-    let steps = (realm.users / 10).div_ceil(MEMBERS_PER_GROUP);
-    let expected = count_deletion_steps(realm).await? + steps;
-    let status = realm.provisioning.send_once(&RequestSpec::delete(format!("{GROUPS_PATH}/{id}"))).await?;
-    ensure!(status.is_success(), "deleting the group failed with {status}");
-    wait_for("a group's deletion", async || Ok(count_deletion_steps(realm).await? >= expected)).await?;
-    Ok(steps)
 }

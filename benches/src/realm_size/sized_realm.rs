@@ -28,6 +28,8 @@ pub(super) const SUBSCRIPTIONS: usize = 20;
 pub(super) struct SizedRealm {
     pub(super) cluster: BenchCluster,
     pub(super) users: usize,
+    /// How many times larger the large realm is than this one.
+    pub(super) scale: usize,
     /// A target for SCIM and the INDIGO IAM API.
     pub(super) provisioning: LoadTarget,
     /// A target for the console, as an administrator.
@@ -42,8 +44,15 @@ async fn for_each(count: usize, request: impl AsyncFn(usize) -> anyhow::Result<(
 }
 
 impl SizedRealm {
-    /// Starts the node with this `[outgoing]` section, and fills its realm.
-    pub(super) async fn create(dir: &Path, users: usize, outgoing: &str, scim_url: &str) -> anyhow::Result<Self> {
+    /// Starts the node with this `[outgoing]` section, and fills its realm with `large_users / scale` users.
+    pub(super) async fn create(
+        dir: &Path,
+        large_users: usize,
+        scale: usize,
+        outgoing: &str,
+        scim_url: &str,
+    ) -> anyhow::Result<Self> {
+        let users = large_users / scale;
         std::fs::create_dir(dir)?;
         let mut cluster = BenchCluster::start_single_node(dir).await?;
         cluster.restart(|spec| spec.config_sections.push_str(outgoing)).await?;
@@ -55,7 +64,7 @@ impl SizedRealm {
         create_users(&provisioning, &provisioner, users).await?;
         CreatedGroups::default().create_up_to(&provisioning, users / MEMBERS_PER_GROUP).await?;
         let console = sign_in_with_role(&cluster, "administrator", json!({"role": "administrator"})).await?;
-        let realm = Self { cluster, users, provisioning, console, erased_users: Cell::new(0) };
+        let realm = Self { cluster, users, scale, provisioning, console, erased_users: Cell::new(0) };
         realm.create_clients_and_roles().await?;
         realm.create_subscriptions(scim_url).await?;
         Ok(realm)
