@@ -336,7 +336,7 @@ pub trait ClusterControl: Send + Sync {
     /// Sets the handler for queries from other members. Only the first call has an effect.
     fn set_query_handler(&self, _: Arc<QueryHandler>) {}
     /// Queries every member, including this node, and returns the responses of those that have information. Waits at
-    /// most one second.
+    /// most one second for a voter, and two if either node is a learner.
     fn query_members<'a>(&'a self, _: &'a str) -> BoxFuture<'a, Vec<(NodeId, String)>> {
         Box::pin(async { Vec::new() })
     }

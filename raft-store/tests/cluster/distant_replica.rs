@@ -1,18 +1,23 @@
-//! Tests a read replica that is 300 ms of round trip away from the only voter.
+//! Tests a read replica that is 300 ms of round trip away from the only voter, and the timeouts that allow for that.
 
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use raft_store_core::cluster::JoinOptions;
 use raft_store_core::health::ClusterCondition;
 use raft_store_core::{Freshness, Read as _, Store, StoreError, StoreRequest, StoreResponse};
+use tokio::task::block_in_place;
 
-use crate::fixture::{Items, TestMember, get, init_member, insert, join_member_as, new_item, wait_until};
-use crate::relay::Relay;
+use crate::fixture::{
+    Items, TestMember, get, init_member, insert, join_member_as, new_item, wait_for_leader, wait_until,
+};
+use crate::relay::{Relay, start_relayed_cluster};
 
 const ROUND_TRIP: Duration = Duration::from_millis(300);
 /// A maximum age that no test reaches.
 const LONG: Freshness = Freshness::Bounded { max_age: Duration::from_secs(600) };
+/// The number of attempts at something that must end before a timeout, which a busy machine can prevent.
+const ATTEMPTS: usize = 5;
 
 /// Returns the voter, the replica once it has confirmed its state, and the relays in front of both.
 async fn start_distant_pair() -> (TestMember, TestMember, Vec<Relay>) {
@@ -93,4 +98,61 @@ async fn cut_off_replica_serves_bounded_reads_only_within_their_age_and_not_afte
     assert!(has_item(&replica.store(), LONG, 1).await.unwrap().value);
     replica.stop().await;
     voter.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn query_waits_longer_for_a_replica_than_for_a_voter() {
+    let mut voter = init_member(|_| {}).await;
+    let mut replica = join_member_as(&voter, JoinOptions { read_replica: true, replaces: None }, |_| {}).await;
+    wait_until("the replica has confirmed its state", || replica.node().health().quorum_age.is_some()).await;
+    replica.node().control().set_query_handler(Arc::new(|_: &str| {
+        // A query to a voter times out after one second.
+        block_in_place(|| std::thread::sleep(Duration::from_millis(1_100)));
+        Some("late".to_owned())
+    }));
+    let mut responses = Vec::new();
+    for _ in 0..ATTEMPTS {
+        responses = voter.node().control().query_members("version").await;
+        if !responses.is_empty() {
+            break;
+        }
+    }
+    assert_eq!(responses, [(replica.node().control().status().node, "late".to_owned())]);
+    replica.stop().await;
+    voter.stop().await;
+}
+
+/// Starts a read at a replica while the leader receives nothing, and then replaces the leader. Returns whether the read
+/// succeeded.
+async fn read_across_leader_change() -> bool {
+    let (mut voters, relays) = start_relayed_cluster().await;
+    let mut replica = join_member_as(&voters[0], JoinOptions { read_replica: true, replaces: None }, |_| {}).await;
+    wait_until("the replica has confirmed its state", || replica.node().health().quorum_age.is_some()).await;
+    let leader = wait_for_leader(&voters).await;
+    let store = replica.store();
+    relays[leader].set_delay(Duration::from_secs(60));
+    // Neither the call's timeout nor a ping, which has one second, ends the call to the old leader in this time.
+    let request = StoreRequest { timeout: Duration::from_millis(900), ..StoreRequest::new("test") };
+    let transfer = async {
+        tokio::time::sleep(Duration::from_millis(50)).await;
+        voters[leader].node().control().transfer_leadership(&StoreRequest::new("test"), None).await
+    };
+    let (read, _) = tokio::join!(store.view(&request, Freshness::Linearizable, |_| Ok(())), transfer);
+    relays[leader].set_closed(true);
+    drop(store);
+    replica.stop().await;
+    for voter in &mut voters {
+        voter.stop().await;
+    }
+    read.is_ok()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn replica_abandons_its_read_index_when_the_leader_changes() {
+    for _ in 0..ATTEMPTS {
+        if Box::pin(read_across_leader_change()).await {
+            return;
+        }
+    }
+    panic!("the replica kept waiting for the old leader");
 }

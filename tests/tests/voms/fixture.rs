@@ -14,7 +14,7 @@ use woad_tests::{
 };
 
 /// Nodes check for new VOs twice a second.
-const LISTEN_TIMEOUT: Duration = Duration::from_secs(10);
+pub(crate) const LISTEN_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub(crate) struct Fixture {
     pub(crate) cluster: Cluster,

@@ -8,4 +8,5 @@ mod clients;
 mod fixture;
 mod link_requests;
 mod proxy_api;
+mod realm_deletion;
 mod rules_and_hooks;
