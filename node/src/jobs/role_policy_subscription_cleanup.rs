@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use raft_store_core::StoreError;
-use woad_authorization::sweep::SweepCursor;
+use woad_authorization::sweep::{DefinitionEpochs, SweepCursor};
 use woad_identity::RealmId;
 
 use super::{JobContext, RealmJob};
@@ -16,6 +16,8 @@ const LOG_TARGET: &str = "woad::jobs::role_remains";
 #[derive(Default)]
 pub(super) struct CleanupJob {
     has_waited: bool,
+    /// The epochs at the start of the last sweep that finished.
+    swept: Option<DefinitionEpochs>,
 }
 
 impl RealmJob for CleanupJob {
@@ -24,7 +26,7 @@ impl RealmJob for CleanupJob {
 
     async fn run_round(&mut self, ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
         if std::mem::replace(&mut self.has_waited, true)
-            && let Err(error) = sweep_realm(ctx, realm).await
+            && let Err(error) = sweep_realm(ctx, realm, &mut self.swept).await
         {
             // The runner would retry within seconds, and read all the records again each time.
             tracing::warn!(target: LOG_TARGET, %error, %realm, "failed to remove the remaining records of deleted roles; will retry");
@@ -34,16 +36,25 @@ impl RealmJob for CleanupJob {
     }
 }
 
-async fn sweep_realm(ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
-    let mut next = Some(SweepCursor::default());
-    while let Some(sweep) = next.filter(|_| !ctx.is_cancelled()) {
-        let page = ctx.scan_step(|view| sweep.examine(view, realm)).await?;
+async fn sweep_realm(
+    ctx: &JobContext,
+    realm: &RealmId,
+    swept: &mut Option<DefinitionEpochs>,
+) -> Result<(), StoreError> {
+    let (first, epochs) = ctx.read(|view| SweepCursor::start(view, realm, *swept)).await?;
+    let mut next = Some(first);
+    while let Some(cursor) = next {
+        if ctx.is_cancelled() {
+            return Ok(());
+        }
+        let page = ctx.scan_step(|view| cursor.examine(view, realm)).await?;
         next = if page.has_obsolete_records() {
-            ctx.store().transact(&ctx.request(), |tx| sweep.step(tx, realm)).await?.value
+            ctx.store().transact(&ctx.request(), |tx| cursor.step(tx, realm)).await?.value
         } else {
             page.next
         };
     }
+    *swept = epochs;
     ctx.record_success();
     Ok(())
 }

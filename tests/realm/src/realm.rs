@@ -17,10 +17,12 @@ use woad_identity::clients::client::{self, Client, ClientPatch, Clients, NewClie
 use woad_identity::ids::VoName;
 use woad_identity::listing::{ListCache, RealmLists};
 use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::protocols::oauth::refresh::RefreshFamilies;
 use woad_identity::protocols::voms::{SignerSlot, Vo, VoSigner, VoSigners, Vos};
 use woad_identity::realms::realm;
 use woad_identity::restore::{HeldEndTime, HeldEndTimes};
 use woad_identity::tokens::consent::{Consent, ConsentEntry, Consents};
+use woad_identity::tokens::token::GrantId;
 use woad_identity::users::identity_source::{IdentitySource, IdentitySources};
 use woad_identity::users::user::{self, Email, NewUser, Provenance, UserPatch};
 use woad_identity::{Caller, ClientId, GroupId, RealmId, TxResult, UserId};
@@ -120,6 +122,18 @@ impl TestRealm {
     pub fn put_client(&self, id: &str, row: &Client) {
         let key = (vo(), ClientId::parse(id).unwrap());
         self.commit(|tx| assert!(tx.put::<Clients>(key.clone(), row.clone()).unwrap().is_ok()));
+    }
+
+    /// Writes a copy of a refresh token family of `vo` under each of these IDs.
+    pub fn copy_refresh_family(&self, ids: &[GrantId]) {
+        let family = self.read_as_system(|reader| reader.refresh_families(None, 1)).pop().unwrap();
+        for batch in ids.chunks(100) {
+            self.commit(|tx| {
+                for id in batch {
+                    tx.put::<RefreshFamilies>((vo(), *id), family.row.clone()).unwrap().unwrap();
+                }
+            });
+        }
     }
 
     /// Writes a VO's record without validation, optionally with a signer that has no key.

@@ -6,16 +6,22 @@
 use std::fmt::Debug;
 
 use raft_store_core::limits::MAX_MUTATIONS;
-use raft_store_core::{AbortError, ClusterLevel, Key, Read, StoredRecord, Table, Tx, TxDecision};
+use raft_store_core::{
+    AbortError, ClusterLevel, Key, Read, RecordSet as _, Revision, StoredRecord, Table, Tx, TxDecision,
+};
 use woad_identity::RealmId;
-use woad_identity::clients::cedar_policies::{KEPT_VERSIONS, PolicyFiles, PolicySets, PolicyVersions};
+use woad_identity::clients::cedar_policies::{
+    KEPT_VERSIONS, PolicyFiles, PolicySets, PolicySetsOfRealm, PolicyVersions,
+};
 use woad_identity::events::subscription::{
     ProvisionedGroups, ProvisionedUsers, SubscriptionsOfRealm, provisioning_key,
 };
-use woad_identity::users::app_role::{CatalogueCache, RoleAssignments};
+use woad_identity::users::app_role::{CatalogueCache, CataloguesOfRealm, RoleAssignments};
 
 /// A step removes no further record once its transaction has this many mutations.
 const MUTATIONS_PER_STEP: usize = MAX_MUTATIONS / 2;
+/// The position of the provisioned users among the tables, after the assignments and the policy files.
+const FIRST_LEDGER_TABLE: u8 = 2;
 
 /// The position of a sweep through a realm's records.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -23,6 +29,11 @@ pub struct SweepCursor {
     table: u8,
     after: Option<Vec<u8>>,
 }
+
+/// The revisions at which a realm's roles and policy sets last changed. Only such a change makes an assignment or a
+/// policy file obsolete.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct DefinitionEpochs([Option<Revision>; 2]);
 
 /// Deletes the record with an encoded key from one table.
 type DeleteFn = fn(&mut Tx<'_>, &[u8]) -> Result<(), AbortError>;
@@ -63,6 +74,21 @@ fn is_referenced(
 }
 
 impl SweepCursor {
+    /// Returns the start of a sweep, and the epochs to pass as `swept` once that sweep has finished. Assignments and
+    /// policy files are skipped if the epochs are unchanged.
+    pub fn start(
+        read: &impl Read,
+        realm: &RealmId,
+        swept: Option<DefinitionEpochs>,
+    ) -> Result<(Self, Option<DefinitionEpochs>), AbortError> {
+        if read.level() < CataloguesOfRealm::SINCE {
+            return Ok((Self::default(), None));
+        }
+        let epochs = [read.epoch::<CataloguesOfRealm>(realm)?, read.epoch::<PolicySetsOfRealm>(realm)?];
+        let current = Some(DefinitionEpochs(epochs));
+        Ok((Self { table: if current == swept { FIRST_LEDGER_TABLE } else { 0 }, after: None }, current))
+    }
+
     /// Examines the next page without changing anything.
     pub fn examine(&self, read: &impl Read, realm: &RealmId) -> Result<SweepPage, AbortError> {
         match self.table {
@@ -74,7 +100,7 @@ impl SweepCursor {
                 })
             }
             1 => self.examine_table::<PolicyFiles>(read, realm, 10, |file| is_referenced(read, file)),
-            2 => self.examine_ledgers::<ProvisionedUsers, _>(read, realm),
+            FIRST_LEDGER_TABLE => self.examine_ledgers::<ProvisionedUsers, _>(read, realm),
             3 if read.level() >= ProvisionedGroups::SINCE => self.examine_ledgers::<ProvisionedGroups, _>(read, realm),
             _ => Ok(SweepPage::default()),
         }
@@ -132,11 +158,49 @@ impl SweepCursor {
 
 #[cfg(test)]
 mod tests {
-    use woad_identity::UserId;
     use woad_identity::events::subscription::Subscriptions;
+    use woad_identity::users::admin_role::RoleHolder;
+    use woad_identity::{ClientId, UserId};
 
     use super::*;
-    use crate::testing::{Fixture, vo};
+    use crate::role;
+    use crate::testing::{BEN, Fixture, MIRA, role_name, root, vo};
+
+    /// Runs a sweep as the job does, and returns the number of pairs read.
+    fn run_sweep(fixture: &Fixture, swept: &mut Option<DefinitionEpochs>) -> u64 {
+        let store = &fixture.memory_store;
+        let before = store.pairs_read();
+        let (first, epochs) = store.with_view(|view| SweepCursor::start(view, &vo(), *swept)).unwrap();
+        let mut next = Some(first);
+        while let Some(cursor) = next {
+            next = store.run(|tx| cursor.step(tx, &vo())).unwrap();
+        }
+        *swept = epochs;
+        store.pairs_read() - before
+    }
+
+    #[test]
+    fn assignments_are_read_again_only_after_a_role_or_policy_set_has_changed() {
+        let fixture = Fixture::new();
+        let store = &fixture.memory_store;
+        let mut swept = None;
+        fixture.define_role("wiki/reader", &[]);
+        fixture.grant_role("wiki/reader", RoleHolder::User(MIRA));
+        let first_cost = run_sweep(&fixture, &mut swept);
+        let idle_cost = run_sweep(&fixture, &mut swept);
+        assert!(idle_cost < first_cost);
+        fixture.grant_role("wiki/reader", RoleHolder::User(BEN));
+        assert_eq!(run_sweep(&fixture, &mut swept), idle_cost);
+
+        let key = (vo(), ClientId::parse("wiki").unwrap());
+        let row = <PolicySets as Table>::Row::default();
+        store.run(|tx| tx.put::<PolicySets>(key.clone(), row.clone()).map(TxDecision::Commit)).unwrap().unwrap();
+        assert!(run_sweep(&fixture, &mut swept) > first_cost);
+
+        fixture.run(|tx| role::delete(tx, &vo(), &role_name("wiki/reader"), &root())).unwrap();
+        run_sweep(&fixture, &mut swept);
+        assert_eq!(store.with_view(|view| view.count(RoleAssignments::ID)).unwrap(), 0);
+    }
 
     #[test]
     fn ledger_of_a_deleted_subscription_is_removed_and_that_of_an_existing_one_is_skipped() {

@@ -286,6 +286,7 @@ pub fn late_indexes() -> Vec<IndexBackfill> {
         IndexBackfill::for_index::<client::ClientsWithHomePage>(),
         IndexBackfill::for_index::<outbox::MessagesByQueue>(),
         IndexBackfill::for_index::<outbox::EmailsByRecipient>(),
+        IndexBackfill::for_index::<outbox::SettledByState>(),
         IndexBackfill::for_index::<admin_role::AdministratorGrants>(),
         IndexBackfill::for_index::<factor::FactorsByCredential>(),
         IndexBackfill::for_index::<app_role::AssignmentsByRole>(),
@@ -328,6 +329,7 @@ pub(crate) const UNSETTLED_BY_STATE: IndexId = IndexId(136);
 pub(crate) const MESSAGE_BY_TOPIC: IndexId = IndexId(137);
 pub(crate) const MESSAGES_BY_QUEUE: IndexId = IndexId(180);
 pub(crate) const EMAILS_BY_RECIPIENT: IndexId = IndexId(380);
+pub(crate) const SETTLED_BY_STATE: IndexId = IndexId(470);
 pub(crate) const CLIENTS_BY_ROLE_AUDIENCE: IndexId = IndexId(181);
 pub(crate) const SCHEDULED_EVENTS_BY_TIME: IndexId = IndexId(182);
 pub(crate) const FACTORS_BY_CREDENTIAL: IndexId = IndexId(183);
@@ -418,6 +420,8 @@ pub(crate) const DOCUMENT_CLIENTS: SetId = SetId(194);
 pub(crate) const SIGN_IN_RULES_OF_REALM: SetId = SetId(206);
 pub(crate) const HOOKS_OF_REALM: SetId = SetId(207);
 pub(crate) const CERTIFICATE_REQUESTS_OF_USER: SetId = SetId(209);
+pub(crate) const CATALOGUES_OF_REALM: SetId = SetId(470);
+pub(crate) const POLICY_SETS_OF_REALM: SetId = SetId(471);
 
 /// The IDs of this crate's markers. The key of each must begin with the realm, with which the marker is removed.
 pub(crate) const MARKER_IDS: std::ops::RangeInclusive<u16> = 100..=999;

@@ -11,7 +11,7 @@ use woad_identity::{ClientId, UserId};
 use super::view::ClientView;
 use crate::operation::{AuthenticatedCall, IamCall, ListResponse, Operation, OperationTable, PageRange, load_each};
 
-const TOO_MANY: &str = "clients, too many to list: request a single client at /iam/api/clients/<client_id>";
+const TOO_MANY: &str = "clients, too many to list: request them in pages at /iam/api/clients";
 /// Maximum length of the search text in characters.
 const MAX_SEARCH_CHARS: usize = 256;
 const INVALID_REQUEST: &str = "Invalid find client request";

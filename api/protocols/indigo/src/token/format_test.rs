@@ -1,7 +1,7 @@
 //! Tests of the token endpoints' response shapes and of revocation.
 
 use serde_json::{Value, json};
-use woad_identity::tokens::token::Jti;
+use woad_identity::tokens::token::{GrantId, Jti};
 
 use crate::testing::{ADMIN, Fixture, MIRA, TestCaller, USER};
 
@@ -58,6 +58,22 @@ async fn refresh_tokens_are_listed_without_their_values() {
     assert_eq!(fixture.get(&format!("{LIST_PATH}?userId=mira")).await["totalResults"], 1);
     assert_eq!(fixture.send_change("DELETE", LIST_PATH, Value::Null).await.0, 204);
     assert_eq!(fixture.get(LIST_PATH).await["totalResults"], 0);
+}
+
+#[tokio::test]
+async fn refresh_tokens_are_counted_and_paged_over_several_steps() {
+    let fixture = Fixture::new();
+    fixture.approve_device(MIRA, &fixture.register_public_client("oidc-agent:laptop"));
+    let grant = |number: u128| GrantId(number.to_be_bytes());
+    fixture.copy_refresh_family(&(1..=1_100).map(grant).collect::<Vec<_>>());
+    // The first page spans two steps, and the second follows the tokens that are always validated.
+    for start in [200, 1_050] {
+        let page = fixture.get(&format!("{LIST_PATH}?startIndex={start}&count=2")).await;
+        assert_eq!(page["totalResults"], 1_101);
+        let resources = page["Resources"].as_array().unwrap().iter();
+        let ids: Vec<_> = resources.map(|token| GrantId::parse(token["id"].as_str().unwrap()).unwrap()).collect();
+        assert_eq!(ids, [grant(start), grant(start + 1)]);
+    }
 }
 
 #[tokio::test]

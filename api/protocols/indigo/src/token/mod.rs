@@ -3,6 +3,7 @@
 mod access;
 mod own_tokens;
 mod refresh;
+mod refresh_scan;
 mod view;
 
 #[cfg(test)]

@@ -1,25 +1,21 @@
 //! `/iam/api/refresh-tokens`: lists and revokes the refresh tokens of a realm.
 
-use std::sync::atomic::{AtomicUsize, Ordering};
-
 use axum::Json;
-use raft_store_core::{AbortError, View};
-use woad_http::IamError;
+use raft_store_core::{AbortError, Read as _};
+use woad_http::{IamError, WorkPacer};
 use woad_identity::RecordKey as _;
-use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::protocols::oauth::refresh::{self, MAX_PAGE, RefreshFamilies};
+use woad_identity::access::Permission;
+use woad_identity::protocols::oauth::refresh;
 use woad_identity::tokens::token::{self, GrantId};
 
+use super::refresh_scan::RefreshTokenScan;
 use super::token_not_found;
 use super::view::RefreshTokenView;
 use crate::operation::{AuthenticatedCall, IamCall, ListResponse, Operation, OperationTable, PageRange, load_each};
 use crate::path::IdPath;
 
-const TOO_MANY: &str = "refresh tokens, too many to list: specify a user with userId";
 /// Page size when the request has no `count`.
 const DEFAULT_PAGE_SIZE: i64 = 20;
-/// The number of active tokens up to which the total of a list is always exact.
-const MAX_EXACT_TOTAL: usize = 1_000;
 
 const PATH: &str = "/iam/api/refresh-tokens";
 const ITEM_PATH: &str = "/iam/api/refresh-tokens/{id}";
@@ -36,11 +32,9 @@ pub(super) fn add_operations(table: OperationTable) -> OperationTable {
         .with(&Operation::delete(ITEM_PATH, "Revoke a refresh token and the access tokens of its grant"), revoke)
 }
 
-/// Returns the grant IDs of all refresh tokens, filtered by the `userId` and `clientId` parameters if present.
-///
-/// Validating a grant takes about ten reads. Grants that follow both the page and the first [`MAX_EXACT_TOTAL`] active
-/// tokens only add to the total, so they are returned without validation.
-async fn find_grant_ids(call: &AuthenticatedCall, page: PageRange) -> Result<Vec<GrantId>, IamError> {
+/// Returns the number of refresh tokens, filtered by the `userId` and `clientId` parameters if present, and the grant
+/// IDs of those on the page.
+async fn find_page(call: &AuthenticatedCall, page: PageRange) -> Result<(usize, Vec<GrantId>), IamError> {
     let parameter = |name| call.param(name).filter(|value| !value.is_empty());
     let user = parameter("userId");
     let client = parameter("clientId");
@@ -53,30 +47,21 @@ async fn find_grant_ids(call: &AuthenticatedCall, page: PageRange) -> Result<Vec
             let user_tokens = user_tokens.filter(|token| matches_client(token.client.client_id().as_str()));
             Ok(user_tokens.map(|token| token.family.id()).collect())
         });
-        return user_tokens.await;
+        return user_tokens.await.map(|ids| page.slice(ids));
     }
-    let load_page = |reader: ReadAccess<'_, View<'_>>, after: Option<&(_, GrantId)>| {
-        reader.refresh_families(after.map(|(_, id)| *id), MAX_PAGE)
-    };
-    let validation_limit = page.range().end.max(MAX_EXACT_TOTAL);
-    let active_count = AtomicUsize::new(0);
-    call.scan_table::<RefreshFamilies, _>(Permission::ReadRealm, TOO_MANY, load_page, |reader, family| {
-        if !matches_client(&family.row.grant()?.client_id) {
-            return Ok(None);
-        }
-        if active_count.load(Ordering::Relaxed) >= validation_limit {
-            return Ok(Some(family.id()));
-        }
-        let id = reader.active_refresh_token(family)?.map(|token| token.family.id());
-        active_count.fetch_add(usize::from(id.is_some()), Ordering::Relaxed);
-        Ok(id)
-    })
-    .await
+    let revision = call.read(|view| Ok(call.authorize_read(view, Permission::ReadRealm).map(|_| view.revision())?));
+    let revision = revision.await?;
+    let mut scan = RefreshTokenScan::new(client, page.range());
+    let mut pacer = WorkPacer::default();
+    while call.read_at(revision, |view| Ok(scan.step(call.authorize_read(view, Permission::ReadRealm)?)?)).await? {
+        pacer.pause().await;
+    }
+    Ok((scan.total, scan.ids))
 }
 
 async fn list(call: IamCall) -> Result<Json<ListResponse<RefreshTokenView>>, IamError> {
     let page = PageRange::parse_lenient(&call, DEFAULT_PAGE_SIZE)?;
-    let (total, ids) = page.slice(find_grant_ids(&call, page).await?);
+    let (total, ids) = find_page(&call, page).await?;
     let views = call.read(|view| {
         let reader = call.authorize_read(view, Permission::ReadRealm)?;
         let load_view = |id| -> Result<Option<RefreshTokenView>, AbortError> {

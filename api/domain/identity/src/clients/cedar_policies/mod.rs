@@ -9,5 +9,6 @@ pub(crate) use bindings::{GroupNameMarker, current_versions};
 pub use literals::{EntityLiteral, POLICY_EXTENSION, entity_literals};
 pub(crate) use record::delete_policy_set;
 pub use record::{
-    FileBindings, KEPT_VERSIONS, PolicyFile, PolicyFiles, PolicySet, PolicySets, PolicyVersion, PolicyVersions,
+    FileBindings, KEPT_VERSIONS, PolicyFile, PolicyFiles, PolicySet, PolicySets, PolicySetsOfRealm, PolicyVersion,
+    PolicyVersions,
 };

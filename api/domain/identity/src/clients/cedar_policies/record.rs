@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{AbortError, ClusterLevel, Read as _, Table, TableId, Tx};
+use raft_store_core::{AbortError, ClusterLevel, Read as _, RecordSet, SetAccessPath, SetId, Table, TableId, Tx};
 
 use crate::ids::{ClientId, RealmId};
 use crate::tables;
@@ -26,10 +26,25 @@ impl Table for PolicySets {
     type Key = (RealmId, ClientId);
     type Row = PolicySet;
     type Indexes = ();
-    type Sets = ();
+    type Sets = (PolicySetsOfRealm,);
     const ID: TableId = tables::POLICY_SETS;
     const NAME: &'static str = "policy sets";
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
+}
+
+/// A realm's policy sets. The set's epoch tells whether any client's policies have changed.
+#[derive(Clone, Copy, Debug)]
+pub struct PolicySetsOfRealm;
+
+impl RecordSet for PolicySetsOfRealm {
+    type Table = PolicySets;
+    type Prefix = RealmId;
+    const ID: SetId = tables::POLICY_SETS_OF_REALM;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
+    fn prefixes((realm, _): &(RealmId, ClientId), _: &PolicySet) -> Vec<RealmId> {
+        vec![realm.clone()]
+    }
 }
 
 /// A version of a policy set.

@@ -7,8 +7,8 @@ use raft_store_core::{AbortError, Index as _, Read, View, backfill};
 use super::content::{self, MessageContent};
 use super::recent_emails::EmailsByRecipient;
 use super::record::{
-    MessageKey, MessageKind, MessageState, MessagesByDueTime, Outbox, OutboxMessage, StoredMessage, UnsettledByState,
-    is_available,
+    MessageKey, MessageKind, MessageState, MessagesByDueTime, Outbox, OutboxMessage, SettledByState, StoredMessage,
+    UnsettledByState, is_available,
 };
 use super::shared_limit;
 use crate::access::Caller;
@@ -49,12 +49,18 @@ pub fn list(
     }
     let is_match =
         |row: &OutboxMessage| row.kind == u32::from(kind.stored()) && states.iter().any(|state| row.has_state(*state));
-    // Most emails were sent, so the newest ones soon fill the list. Rare states are found faster by a plain scan.
-    if kind == MessageKind::Mail
-        && states.contains(&MessageState::Sent)
-        && backfill::is_readable::<EmailsByRecipient>(view)?
-    {
-        return list_emails(view, &is_match, limit);
+    if kind == MessageKind::Mail && states.contains(&MessageState::Sent) {
+        // Most emails were sent, so the newest ones soon fill the list.
+        if backfill::is_readable::<EmailsByRecipient>(view)? {
+            return list_emails(view, &is_match, limit);
+        }
+    } else if backfill::is_readable::<SettledByState>(view)? {
+        let mut messages = list_pending(view, kind, states, limit)?;
+        for state in states.iter().filter(|state| !PENDING_STATES.contains(state)) {
+            messages.extend(view.page_index::<SettledByState>(&(state.stored(), kind.stored()), None, limit)?);
+        }
+        keep_newest(&mut messages, limit);
+        return Ok(messages);
     }
     let mut messages = Vec::new();
     let mut after: Option<MessageKey> = None;
@@ -161,9 +167,13 @@ mod tests {
     use super::*;
     use crate::testing::{TestRealm, root};
 
-    /// Adds emails whose IDs consist of these numbers.
     fn add_emails(fixture: &TestRealm, realm: &str, numbers: Range<u8>, state: MessageState) {
-        let (kind, state) = (MessageKind::Mail.stored().into(), state.stored().into());
+        add_messages(fixture, realm, numbers, MessageKind::Mail, state);
+    }
+
+    /// Adds messages whose IDs consist of these numbers.
+    fn add_messages(fixture: &TestRealm, realm: &str, numbers: Range<u8>, kind: MessageKind, state: MessageState) {
+        let (kind, state) = (kind.stored().into(), state.stored().into());
         let row = OutboxMessage { kind, state, to: "mira@example.org".into(), ..OutboxMessage::default() };
         for number in numbers {
             let key = (realm.to_owned(), MessageId([number; 16]));
@@ -171,11 +181,11 @@ mod tests {
         }
     }
 
-    /// Returns the numbers of the three newest emails, and the number of pairs read.
-    fn list_newest(fixture: &TestRealm, states: &[MessageState]) -> (Vec<u8>, u64) {
+    /// Returns the numbers of the three newest messages, and the number of pairs read.
+    fn list_newest(fixture: &TestRealm, kind: MessageKind, states: &[MessageState]) -> (Vec<u8>, u64) {
         let before = fixture.store.pairs_read();
-        let emails = fixture.store.with_view(|view| list(view, MessageKind::Mail, states, 3, &root())).unwrap();
-        (emails.iter().map(|email| email.key.1.0[0]).collect(), fixture.store.pairs_read() - before)
+        let messages = fixture.store.with_view(|view| list(view, kind, states, 3, &root())).unwrap();
+        (messages.iter().map(|message| message.key.1.0[0]).collect(), fixture.store.pairs_read() - before)
     }
 
     #[test]
@@ -186,12 +196,36 @@ mod tests {
         add_emails(&fixture, "", 204..205, MessageState::InDoubt);
         add_emails(&fixture, "other", 205..206, MessageState::Failed);
         let filters = [MessageState::ALL, &[MessageState::Sent], &[MessageState::Waiting], &PENDING_STATES];
-        let list_each = || filters.map(|states| list_newest(&fixture, states));
+        let list_each = || filters.map(|states| list_newest(&fixture, MessageKind::Mail, states));
         let before = list_each();
         let numbers = before.clone().map(|(numbers, _)| numbers);
         assert_eq!(numbers, [[205, 204, 203], [199, 198, 197], [203, 202, 201], [204, 203, 202]]);
         add_emails(&fixture, "vo", 1..150, MessageState::Sent);
         assert_eq!(list_each(), before);
-        assert_eq!(list_newest(&fixture, &[MessageState::Failed]).0, [205]);
+        assert_eq!(list_newest(&fixture, MessageKind::Mail, &[MessageState::Failed]).0, [205]);
+    }
+
+    #[test]
+    fn failed_emails_and_settled_webhooks_are_listed_without_reading_other_messages() {
+        let fixture = TestRealm::new();
+        add_messages(&fixture, "vo", 150..200, MessageKind::Webhook, MessageState::Sent);
+        add_messages(&fixture, "other", 200..201, MessageKind::Webhook, MessageState::Failed);
+        add_messages(&fixture, "vo", 201..202, MessageKind::Webhook, MessageState::Waiting);
+        add_emails(&fixture, "vo", 202..203, MessageState::Failed);
+        add_emails(&fixture, "other", 203..204, MessageState::Failed);
+        add_emails(&fixture, "vo", 204..205, MessageState::Replaced);
+        let queries: [(MessageKind, &[MessageState]); 4] = [
+            (MessageKind::Webhook, MessageState::ALL),
+            (MessageKind::Webhook, &[MessageState::Failed]),
+            (MessageKind::Mail, &[MessageState::Failed]),
+            (MessageKind::Mail, &[MessageState::Replaced]),
+        ];
+        let list_each = || queries.map(|(kind, states)| list_newest(&fixture, kind, states));
+        let before = list_each();
+        let numbers = before.clone().map(|(numbers, _)| numbers);
+        assert_eq!(numbers, [vec![201, 200, 199], vec![200], vec![203, 202], vec![204]]);
+        add_messages(&fixture, "vo", 1..50, MessageKind::Webhook, MessageState::Sent);
+        add_emails(&fixture, "vo", 50..100, MessageState::Sent);
+        assert_eq!(list_each(), before);
     }
 }

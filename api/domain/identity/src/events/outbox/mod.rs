@@ -51,6 +51,6 @@ pub use queue::{MessagesByQueue, Queue};
 pub use recent_emails::{EmailsByRecipient, RecentEmail, list_recent_emails};
 pub use record::{
     MessageByTopic, MessageContents, MessageKey, MessageKind, MessageState, MessagesByDueTime, Outbox, OutboxMessage,
-    Priority, RETENTION, RETRY_PERIOD, UnsettledByState, UnsettledMessages, WaitingMessages,
+    Priority, RETENTION, RETRY_PERIOD, SettledByState, UnsettledByState, UnsettledMessages, WaitingMessages,
 };
 pub use shared_limit::renew_shared_limit;

@@ -230,7 +230,8 @@ pub struct Outbox;
 impl Table for Outbox {
     type Key = MessageKey;
     type Row = OutboxMessage;
-    type Indexes = (MessagesByDueTime, UnsettledByState, MessageByTopic, MessagesByQueue, EmailsByRecipient);
+    type Indexes =
+        (MessagesByDueTime, UnsettledByState, MessageByTopic, MessagesByQueue, EmailsByRecipient, SettledByState);
     type Sets = (WaitingMessages, UnsettledMessages);
     const ID: TableId = tables::OUTBOX;
     const NAME: &'static str = "outbox";
@@ -274,6 +275,27 @@ impl Index for UnsettledByState {
     fn keys(_: &MessageKey, row: &OutboxMessage) -> Vec<Self::Key> {
         let state = [MessageState::InFlight, MessageState::InDoubt].into_iter().find(|state| row.has_state(*state));
         state.map(|state| (state.stored(), row.kind_byte())).into_iter().collect()
+    }
+}
+
+/// Index of messages in a final state, by state and kind, newest first. Sent emails are omitted, because they are most
+/// emails and [`EmailsByRecipient`] finds them.
+#[derive(Clone, Copy, Debug)]
+pub struct SettledByState;
+
+impl Index for SettledByState {
+    type Table = Outbox;
+    type Key = (u8, u8, [u8; 16]);
+    const ID: IndexId = tables::SETTLED_BY_STATE;
+    const NAME: &'static str = "settled messages";
+    const UNIQUE: bool = false;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
+    fn keys((_, id): &MessageKey, row: &OutboxMessage) -> Vec<Self::Key> {
+        let is_sent_email = row.has_state(MessageState::Sent) && row.kind_byte() == MessageKind::Mail.stored();
+        let final_states = [MessageState::Sent, MessageState::Failed, MessageState::Dropped, MessageState::Replaced];
+        let state = final_states.into_iter().find(|state| !is_sent_email && row.has_state(*state));
+        // Message IDs grow with time, so inverting them puts the newest first.
+        state.map(|state| (state.stored(), row.kind_byte(), id.0.map(|byte| !byte))).into_iter().collect()
     }
 }
 

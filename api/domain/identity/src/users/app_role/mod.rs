@@ -13,6 +13,6 @@ pub(crate) use cleanup::{purge, purge_group};
 pub use effective::{CatalogueCache, EffectiveAppRole};
 pub use name::{InvalidRoleNameError, RoleName};
 pub use record::{
-    AssignmentKey, AssignmentsByRole, AssignmentsOfGroups, AssignmentsOfHolder, RoleAssignment, RoleAssignments,
-    RoleCatalogue, RoleCatalogues, RoleDefinition, RoleProposal, RoleProposals,
+    AssignmentKey, AssignmentsByRole, AssignmentsOfGroups, AssignmentsOfHolder, CataloguesOfRealm, RoleAssignment,
+    RoleAssignments, RoleCatalogue, RoleCatalogues, RoleDefinition, RoleProposal, RoleProposals,
 };

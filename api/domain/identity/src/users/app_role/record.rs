@@ -43,10 +43,25 @@ impl Table for RoleCatalogues {
     type Key = (RealmId, String);
     type Row = RoleCatalogue;
     type Indexes = ();
-    type Sets = ();
+    type Sets = (CataloguesOfRealm,);
     const ID: TableId = tables::ROLE_CATALOGUES;
     const NAME: &'static str = "roles of applications";
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
+}
+
+/// A realm's role catalogues. The set's epoch tells whether any role has changed.
+#[derive(Clone, Copy, Debug)]
+pub struct CataloguesOfRealm;
+
+impl RecordSet for CataloguesOfRealm {
+    type Table = RoleCatalogues;
+    type Prefix = RealmId;
+    const ID: SetId = tables::CATALOGUES_OF_REALM;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
+    fn prefixes((realm, _): &(RealmId, String), _: &RoleCatalogue) -> Vec<RealmId> {
+        vec![realm.clone()]
+    }
 }
 
 /// The assignment of a role to a user or group. Times are cluster time in ms.
