@@ -143,6 +143,13 @@ impl IncarnationBackups {
         SegmentChain { segments, gap }
     }
 
+    /// Returns the index of the oldest backup that can be restored, or that may become restorable.
+    #[must_use]
+    pub fn oldest_index(&self) -> Option<u64> {
+        let doubtful = self.damaged.iter().filter(|backup| backup.may_be_restorable).map(|backup| backup.index);
+        self.backups.iter().map(|backup| backup.manifest.metadata.index).chain(doubtful).min()
+    }
+
     /// Returns the latest cluster time that can be restored, in milliseconds since the Unix epoch: the end of the
     /// segments that continue from the newest backup.
     #[must_use]

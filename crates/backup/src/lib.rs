@@ -6,12 +6,14 @@
 //! <cluster id>/full/<name>/<section>-0001 …    parts of a backup: age(zstd(plain)), each complete in itself
 //! <cluster id>/full/<name>/manifest            written last; without it there is no backup
 //! <cluster id>/log/<name>                      a segment of the log
+//! audit/<cluster id>/<chain>/<name>            a part of the audit archive, which is not in the catalogue
 //! ```
 //!
 //! A backup is created by a [`BackupPacker`] and written by an [`BackupUpload`]. [`BackupTarget::load_catalogue`] lists
 //! it, [`verify()`] reads all of it back, and [`open_part`] returns its plaintext.
 
 mod age;
+mod audit_archive;
 mod catalogue;
 mod hash;
 mod key;
@@ -30,6 +32,7 @@ mod upload;
 mod verify;
 
 pub use age::{AgeError, AgeRecipient, AgeRecipientError};
+pub use audit_archive::{ArchiveObject, ArchiveObjectError};
 pub use catalogue::{
     Backup, BackupCatalogue, DamagedBackup, IncarnationBackups, IncompleteUpload, LogGap, LogSegment, SegmentChain,
 };

@@ -1,5 +1,5 @@
-//! Signed documents: a line of JSON followed by a line with its signature. Manifests and segment headers use this
-//! format.
+//! Signed documents: a line of JSON followed by a line with its signature. Manifests and the headers of segments
+//! and archived audit events use this format.
 
 use std::fmt;
 
@@ -53,6 +53,7 @@ fn named(version: Option<&String>) -> String {
 pub(crate) enum DocumentKind {
     Manifest,
     Segment,
+    AuditPart,
 }
 
 /// A signature with the signed line exactly as it was read, since a newer version may have added fields.
@@ -76,6 +77,7 @@ impl DocumentKind {
         let context: &[u8] = match self {
             Self::Manifest => b"woad backup manifest\n",
             Self::Segment => b"woad log segment\n",
+            Self::AuditPart => b"woad audit part\n",
         };
         [context, line].concat()
     }

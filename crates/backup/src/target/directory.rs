@@ -14,7 +14,7 @@ use super::{StoredObject, TargetErrorKind};
 use crate::name::is_valid_component;
 
 /// The name prefix of unfinished files.
-const TEMPORARY_PREFIX: &str = ".unfinished-";
+pub(crate) const TEMPORARY_PREFIX: &str = ".unfinished-";
 /// The depth of the deepest path, `<cluster>/full/<name>/<part>`.
 const MAX_DEPTH: usize = 4;
 /// The number of bytes that are compared at a time.

@@ -22,6 +22,7 @@ use directory::DirectoryStore;
 
 pub use address::{TargetAddress, TargetAddressError};
 pub use credentials::{CredentialsError, CredentialsFile};
+pub(crate) use directory::TEMPORARY_PREFIX;
 pub use error::{TargetError, TargetErrorKind};
 pub(crate) use marker::MARKER_NAME;
 
