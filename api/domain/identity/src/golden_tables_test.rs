@@ -389,3 +389,22 @@ fn encoding_of_key_rollovers_and_saml_maintenance_is_stable() {
     record!(lines, SyncStates, (vo(), source()), { duplicate_identifier_ms: 15, ..Default::default() });
     compare("tables-key-rollover.txt", &lines);
 }
+
+#[test]
+fn encoding_of_the_audit_archive_is_stable() {
+    use crate::events::audit::archive;
+
+    let mut lines = String::new();
+    record!(lines, archive::Archives, text("vo"), { after_seconds: 1, last_event: 2, parts: 3, bytes: 4 });
+    record!(lines, archive::ArchivedParts, (text("vo"), 2), {
+        first_event: 1, last_event: 2, first_ms: 3, last_ms: 4, base_digest: vec![5], base_checkpoint: vec![6],
+        head_digest: vec![7], target: text("t"), credentials_file: text("f"), cluster: text("c"), object: text("o"),
+        bytes: 12, sealed_key: vec![13]
+    });
+    record!(lines, archive::PartFilters, (text("vo"), 2), { bits: vec![1] });
+    record!(lines, archive::ArchiveFailures, (text("vo"), text("j")), { message: text("m") });
+    record!(lines, archive::UnusedObjects, text("o"), { found_ms: 1 });
+    let pending: <archive::PendingErasures as Table>::Key = (text("vo"), 2);
+    writeln!(lines, "{}: {}", archive::PendingErasures::ID, hex(&pending.to_bytes())).unwrap();
+    compare("tables-audit-archive.txt", &lines);
+}

@@ -8,6 +8,7 @@ use crate::authentication::{
     trusted_device,
 };
 use crate::clients::{cedar_policies, client, workload};
+use crate::events::audit::archive;
 use crate::events::{audit, delivery_log, outbox, rejection, schedule, stats, subscription};
 use crate::ids::{RealmId, UserId};
 use crate::lifecycle::erasure::TraceScanner;
@@ -274,6 +275,14 @@ tables! {
     // Holds hashes of the IDs and IP addresses in audit events. An erasure removes them when it redacts the events.
     400 AUDIT_INDEX: audit::IndexEntries => NoUsers, [RollBack, Transfer(TransferRule::STAY)], Omit, Unrelated, ByRealmName;
     401 AUDIT_INDEX_RANGES: audit::IndexedRanges => NoUsers, [RollBack, Transfer(TransferRule::STAY)], Omit, Unrelated, ByRealmName;
+    450 AUDIT_ARCHIVES: archive::Archives => NoUsers, [RollBack, Transfer(TransferRule::STAY)], Omit, Unrelated, ByRealmName;
+    // A part's object outlives the backups that refer to it. A restore reapplies later erasures to it.
+    451 ARCHIVED_PARTS: archive::ArchivedParts => NoUsers, [RollBack, Transfer(TransferRule::STAY)], Omit, Unrelated, ByRealmName;
+    // Holds bits of the same hashes as the audit index. An erasure replaces a filter together with its part.
+    452 ARCHIVED_PART_FILTERS: archive::PartFilters => NoUsers, [RollBack, Transfer(TransferRule::STAY)], Omit, Unrelated, ByRealmName;
+    453 ARCHIVE_PENDING_ERASURES: archive::PendingErasures => NoUsers, [Reapply, Transfer(TransferRule::STAY)], Omit, Unrelated, ByRealmName;
+    454 ARCHIVE_FAILURES: archive::ArchiveFailures => NoUsers, [RollBack, Transfer(TransferRule::STAY)], Omit, Unrelated, ByRealmName;
+    455 UNUSED_ARCHIVE_OBJECTS: archive::UnusedObjects => NoUsers, [RollBack], Omit, Unrelated, ClusterData;
 }
 
 /// Returns the indexes that were added to tables which already had records.
@@ -369,6 +378,7 @@ pub(crate) const MENTIONS_IN_REGISTRATION_REQUESTS: IndexId = IndexId(403);
 pub(crate) const MENTIONS_IN_REVIEW_ITEMS: IndexId = IndexId(404);
 pub(crate) const MENTIONS_IN_PROVISIONED_USERS: IndexId = IndexId(405);
 pub(crate) const REGISTRATIONS_BY_REALM_EXPIRY: IndexId = IndexId(410);
+pub(crate) const ARCHIVED_PARTS_BY_LOCATION: IndexId = IndexId(450);
 
 pub(crate) const ALL_REALMS: SetId = SetId(100);
 pub(crate) const REALM_SETTINGS: SetId = SetId(101);

@@ -100,10 +100,11 @@ pub(super) const OPERATIONS: &[Operation] = &[
         let act = if call.word(0) == "retry" { outbox::retry } else { outbox::discard };
         world.change(|tx, _| act(tx, &key, &call.caller))
     }),
-    Operation::new("<shorten|redact> the audit log", Operator, 1, |world, call| {
+    Operation::new("<shorten|archive|redact> the audit log", Operator, 1, |world, call| {
         let chain = AuditChain::Realm("vo".into());
         world.commit(|tx, _| match call.word(0) {
             "shorten" => audit::set_retention(tx, &chain, Some(400), &call.caller),
+            "archive" => audit::archive::set_age(tx, &chain, Some(86_400), &call.caller),
             _ => audit::erase_event(tx, &chain, 1, &call.caller),
         })
     }),

@@ -46,6 +46,7 @@ impl World {
                         while self.commit(|tx, _| erasure::apply_step(tx, &key, &step, &JOB))? == StepOutcome::Repeat {}
                     }
                     ScanOutcome::Continue => {}
+                    ScanOutcome::ArchivedPart(_) => unreachable!("nothing is archived"),
                     ScanOutcome::Finished => break,
                 }
             }

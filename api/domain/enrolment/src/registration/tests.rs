@@ -113,6 +113,7 @@ fn finish_erasing(fixture: &Fixture, pseudonym: UserId) {
                 {}
             }
             ScanOutcome::Continue => {}
+            ScanOutcome::ArchivedPart(_) => unreachable!("nothing is archived"),
             ScanOutcome::Finished => break,
         }
     }

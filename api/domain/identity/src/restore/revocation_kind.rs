@@ -156,6 +156,7 @@ const EVENTS: &[(&str, EventEffect)] = &[
     ("app_role.delete", Revokes(&[RevocationKind::AppRoleDeletion])),
     ("app_role.propose", Harmless),
     ("app_role.turn_down", Listed),
+    ("audit.archive", Harmless),
     ("audit.erase", Revokes(&[RevocationKind::ErasedEvent])),
     ("audit.retain", Harmless),
     ("backup.drill", Harmless),

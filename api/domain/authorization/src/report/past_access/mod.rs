@@ -25,6 +25,7 @@ const EVENTS_PER_STEP: usize = 500;
 /// The number of unindexed events above which it is cheaper to replay the chain than to search it several times.
 const MAX_UNINDEXED_EVENTS: u64 = 2_000;
 const PRUNED: &str = "the oldest audit events have been pruned: the access that they granted is missing";
+const ARCHIVED: &str = "the oldest audit events have been archived: the access that they granted is missing";
 const ERASED: &str = "some audit events were erased: the access that they granted is missing, and the access that \
     they revoked is still listed";
 
@@ -77,8 +78,10 @@ impl PastAccessReport {
         table: &mut ReportTable,
     ) -> Result<Option<ReportPhase>, AbortError> {
         let chain = AuditChain::Realm(realm.to_string());
-        if !matches!(phase, ReportPhase::Rows) && view.audit_base(chain.name())?.head.count > 0 {
-            table.missing = Some(PRUNED);
+        let last_pruned = view.audit_base(chain.name())?.head.count;
+        if !matches!(phase, ReportPhase::Rows) && last_pruned > 0 {
+            table.missing =
+                Some(if audit::archive::is_archived(view, &chain, last_pruned)? { ARCHIVED } else { PRUNED });
         }
         self.undone_events = list_undone_events(view, realm, self.time_ms)?;
         Ok(Some(match phase {

@@ -161,6 +161,7 @@ fn erased_user_has_no_access_after_the_erasure() {
                 while apply() == StepOutcome::Repeat {}
             }
             ScanOutcome::Continue => {}
+            ScanOutcome::ArchivedPart(_) => unreachable!("nothing is archived"),
             ScanOutcome::Finished => break,
         }
     }

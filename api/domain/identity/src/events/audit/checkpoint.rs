@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, AuditChain, Read, SealedValue, Timestamp, Tx, 
 use serde_json::json;
 
 use super::record::{AuditKey, AuditKeys, Checkpoint, Checkpoints, Retentions};
-use super::retention::{is_past_retention, retention_cutoff};
+use super::retention::{PruneLimit, is_prunable};
 use super::{index, redaction};
 use crate::ids::Kid;
 use crate::tokens::keys::{GeneratedKey, KeyError, SignError, Signer, SigningAlg, generate};
@@ -81,15 +81,15 @@ pub fn next_task(view: &View<'_>, chain: &AuditChain) -> Result<Option<Checkpoin
     {
         return Ok(build_task(CheckpointAction::Checkpoint, head));
     }
-    let Some(cutoff) = retention_cutoff(view, chain)? else { return Ok(None) };
+    let Some(limit) = PruneLimit::load(view, chain)? else { return Ok(None) };
     let from = view.audit_base(chain.name())?.head.count + 1;
-    if !is_past_retention(view, chain, from)? {
+    if !is_prunable(view, chain, from)? {
         return Ok(None);
     }
     let unindexed = index::first_indexed_event(view, chain)?.map_or(MAX_PRUNED, |first| first.saturating_sub(from));
     let oldest =
         view.audit_events(chain.name(), from, usize::try_from(unindexed.min(MAX_PRUNED)).unwrap_or_default())?;
-    let last = oldest.iter().take_while(|event| event.timestamp < cutoff).last();
+    let last = oldest.iter().take_while(|event| limit.includes(event)).last();
     Ok(last.and_then(|last| {
         build_task(CheckpointAction::Prune { first_event: from }, ChainHead { count: last.number, digest: last.head })
     }))
@@ -154,8 +154,12 @@ pub fn apply_task(tx: &mut Tx<'_>, task: &CheckpointTask, jws: &str) -> Result<T
             let _ = tx.put::<Checkpoints>(name, row)?;
         }
         CheckpointAction::Prune { first_event: from } => {
-            // An operator may have removed the retention in the meantime.
-            if tx.get::<Retentions>(&name)?.is_none() || !index::allow_pruning(tx, &task.chain, task.head.count)? {
+            // In the meantime, an operator may have removed the retention, or a part may have been archived.
+            let is_due = PruneLimit::load(tx, &task.chain)?.is_some_and(|limit| match limit {
+                PruneLimit::Archived(last) => task.head.count <= last,
+                PruneLimit::Before(_) => true,
+            });
+            if !is_due || !index::allow_pruning(tx, &task.chain, task.head.count)? {
                 return Ok(TxDecision::NoWrite(()));
             }
             (from..=task.head.count).try_for_each(|number| redaction::remove(tx, &task.chain, number))?;

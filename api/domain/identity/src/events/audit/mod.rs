@@ -1,9 +1,10 @@
-//! Audit chains: index, search, log lines, checkpoints and retention (docs/internals/store.md).
+//! Audit chains: index, search, log lines, checkpoints, retention and archive (docs/internals/store.md).
 //!
 //! Every thousand events, or a minute after a new event, the leader signs the head of a chain with a dedicated key. The
 //! holder of such a checkpoint can detect whether earlier events have been rewritten. Events older than a chain's
-//! retention are pruned behind a checkpoint of their own.
+//! retention, and archived events, are pruned behind a checkpoint of their own.
 
+pub mod archive;
 mod checkpoint;
 mod index;
 mod log_line;
@@ -29,7 +30,8 @@ pub use retention::{MAX_KEEP_DAYS, erase_event, set_retention};
 pub(crate) use search::revision_before;
 pub(crate) use search::search_chain;
 pub use search::{
-    AuditFilter, AuditSearchPage, EventName, MAX_SCANNED, UnknownEventError, first_event_at, search_cluster,
+    ArchiveSearch, AuditFilter, AuditSearchPage, EventName, MAX_SCANNED, UnknownEventError, first_event_at,
+    search_cluster,
 };
 
 pub use crate::events::event::{AuditActor, AuditEventBody};

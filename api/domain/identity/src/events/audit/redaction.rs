@@ -6,7 +6,7 @@
 use raft_store_core::audit::StoredEvent;
 use raft_store_core::{AbortError, AuditChain, ClusterLevel, Read, Table, TableId, Tx};
 
-use super::index;
+use super::{archive, index};
 use crate::tables;
 
 /// Redacted bodies, by chain name and event number.
@@ -80,12 +80,13 @@ pub(crate) fn redact(
     Ok(true)
 }
 
-/// Erases an event's body and any redacted copy of it.
+/// Erases an event's body and any redacted copy of it, in the store and in the archive.
 pub(crate) fn erase_completely(tx: &mut Tx<'_>, chain: &AuditChain, number: u64) -> Result<(), AbortError> {
     if let Some(old_body) = load_body(tx, chain, number)? {
         index::update_event(tx, chain, number, &old_body, &[])?;
     }
     tx.erase_audit(chain, number);
+    archive::note_erasure(tx, chain, number)?;
     remove(tx, chain, number)
 }
 

@@ -1,10 +1,11 @@
 //! Retention and erasure of audit events. Operators decide both, and the chain itself records their decisions.
 
+use raft_store_core::audit::StoredEvent;
 use raft_store_core::{AbortError, AuditChain, DAY_MS, Read, Timestamp, Tx, TxDecision};
 use serde_json::json;
 
 use super::record::{Retention, Retentions};
-use super::redaction;
+use super::{archive, redaction};
 use crate::access::Caller;
 use crate::events::event;
 
@@ -42,13 +43,41 @@ pub(super) fn retention_cutoff(read: &impl Read, chain: &AuditChain) -> Result<O
     Ok(retention.map(|stored| Timestamp(read.now().0.saturating_sub(u64::from(stored.row.keep_days) * DAY_MS))))
 }
 
-/// Returns whether the event with this number exists and is due to be pruned.
-pub(super) fn is_past_retention(read: &impl Read, chain: &AuditChain, number: u64) -> Result<bool, AbortError> {
-    let Some(cutoff) = retention_cutoff(read, chain)? else { return Ok(false) };
-    Ok(read.unguarded().audit_events(chain.name(), number, 1)?.first().is_some_and(|event| event.timestamp < cutoff))
+/// The events that may be pruned from the store.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum PruneLimit {
+    /// The events up to this number, which are archived. Later events stay until the retention has removed all parts,
+    /// so that the chain has no gap.
+    Archived(u64),
+    /// The events before this time, which are past the retention.
+    Before(Timestamp),
 }
 
-/// Erases the body of an event. Its position in the chain, its time and its digest remain.
+impl PruneLimit {
+    /// Returns the limit of a chain, or `None` if all its events stay in the store.
+    pub(super) fn load(read: &impl Read, chain: &AuditChain) -> Result<Option<Self>, AbortError> {
+        match archive::last_archived(read, chain)? {
+            Some(last) => Ok(Some(Self::Archived(last))),
+            None => Ok(retention_cutoff(read, chain)?.map(Self::Before)),
+        }
+    }
+
+    pub(super) fn includes(self, event: &StoredEvent) -> bool {
+        match self {
+            Self::Archived(last) => event.number <= last,
+            Self::Before(cutoff) => event.timestamp < cutoff,
+        }
+    }
+}
+
+/// Returns whether the event with this number exists and is due to be pruned.
+pub(super) fn is_prunable(read: &impl Read, chain: &AuditChain, number: u64) -> Result<bool, AbortError> {
+    let Some(limit) = PruneLimit::load(read, chain)? else { return Ok(false) };
+    Ok(read.unguarded().audit_events(chain.name(), number, 1)?.first().is_some_and(|event| limit.includes(event)))
+}
+
+/// Erases the body of an event. Its position in the chain, its time and its digest remain. If it is archived, the
+/// body is hidden immediately, and the leader then rewrites its part.
 ///
 /// # Errors
 /// Only an [`AbortError`], which the caller should propagate.

@@ -1,12 +1,14 @@
 //! Searches an audit chain by actor, event, user, time and IP address.
 
 use std::net::IpAddr;
+use std::ops::Range;
 
 use memchr::memmem;
 use raft_store_core::audit::StoredEvent;
 use raft_store_core::{AbortError, AuditChain, Timestamp, View};
 use serde_json::Value;
 
+use super::archive::{self, PartContent, PartLookup, PartQuery};
 use super::index::{AuditTerm, EventQuery, find_events};
 use super::log_line::is_known;
 use crate::access::Caller;
@@ -75,8 +77,56 @@ pub struct AuditFilter<'a> {
 pub struct AuditSearchPage {
     /// The events. May be empty even if matches exist, because a call examines at most [`MAX_SCANNED`] events.
     pub events: Vec<StoredEvent>,
-    /// The value for [`AuditFilter::before`] that continues the search; `None` if it is complete.
+    /// The value for [`AuditFilter::before`] that continues the search; `None` if it is complete in the store.
     pub next: Option<u64>,
+    /// The rest of the search, if it is complete in the store and archived events are within its range.
+    pub archived: Option<ArchiveSearch>,
+}
+
+/// The continuation of a search in the archive. Only a search of the store creates one, after its access check.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ArchiveSearch {
+    chain: AuditChain,
+    before: u64,
+    /// The names that the requested actor may have in an event.
+    actors: Vec<String>,
+}
+
+impl ArchiveSearch {
+    /// Returns the number before which the search continues.
+    #[must_use]
+    pub const fn before(&self) -> u64 {
+        self.before
+    }
+
+    /// Searches for the newest part that may have a match. `filter` is that of the search of the store.
+    ///
+    /// # Errors
+    /// When storage fails, or the node is sealed.
+    pub fn find_part(&self, view: &View<'_>, filter: &AuditFilter<'_>) -> Result<PartLookup, AbortError> {
+        let terms = filter.terms();
+        let query = PartQuery { terms: terms.as_deref(), numbers: 0..self.before, times: filter.times() };
+        archive::find_previous_part(view, &self.chain, &query)
+    }
+
+    /// Returns the matching events of that part.
+    #[must_use]
+    pub fn search_part(&self, filter: &AuditFilter<'_>, content: &PartContent) -> AuditSearchPage {
+        let user = filter.user.map(|id| format!("\"{id}\""));
+        let mut events = Vec::new();
+        let mut next = self.before;
+        for stored in content.events.iter().rev().filter(|event| event.number < self.before) {
+            if events.len() == filter.limit {
+                break;
+            }
+            next = stored.number;
+            let event = StoredEvent { body: content.body(stored).to_vec(), ..*stored };
+            if filter.times().contains(&event.timestamp.0) && filter.matches(user.as_deref(), &self.actors, &event) {
+                events.push(event);
+            }
+        }
+        AuditSearchPage { events, next: (next > 1).then_some(next), archived: None }
+    }
 }
 
 /// Searches the cluster's own chain, for an operator.
@@ -103,7 +153,7 @@ pub(crate) fn search_chain(
     let since = filter.since.map_or(Ok(0), |since| first_event_at(view, chain, since))?;
     let until = filter.until.map_or(Ok(u64::MAX), |until| first_event_at(view, chain, until))?;
     let user = filter.user.map(|id| format!("\"{id}\""));
-    let terms = filter.user.map(|id| vec![AuditTerm::Id(id.to_string())]);
+    let terms = filter.terms();
     let actors: Vec<String> = filter.actor.iter().cloned().chain(actor_user.map(|id| id.to_string())).collect();
     let mut next = Some(filter.before.map_or(until, |before| before.min(until)));
     let mut remaining = MAX_SCANNED;
@@ -123,7 +173,19 @@ pub(crate) fn search_chain(
             }
         }
     }
-    Ok(AuditSearchPage { events, next })
+    let archived_before = if next.is_none() { find_archived_end(view, audit_chain, filter)? } else { None };
+    let archived = archived_before.map(|before| ArchiveSearch { chain: audit_chain.clone(), before, actors });
+    Ok(AuditSearchPage { events, next, archived })
+}
+
+/// Returns the number before which a search continues in the archive, or `None` if no archived event is in its range.
+fn find_archived_end(view: &View<'_>, chain: &AuditChain, filter: &AuditFilter<'_>) -> Result<Option<u64>, AbortError> {
+    let before = filter.before.unwrap_or(u64::MAX).min(view.audit_base(chain.name())?.head.count + 1);
+    if before <= 1 {
+        return Ok(None);
+    }
+    let newest = archive::find_part(view, chain, before - 1)?;
+    Ok(newest.filter(|part| part.last_ms >= filter.times().start).map(|_| before))
 }
 
 /// Returns the revision of a realm's last event before a time, or zero if no such event is retained or it may have been
@@ -158,6 +220,15 @@ pub fn first_event_at(view: &View<'_>, chain: &str, time: Timestamp) -> Result<u
 }
 
 impl AuditFilter<'_> {
+    fn terms(&self) -> Option<Vec<AuditTerm>> {
+        self.user.map(|id| vec![AuditTerm::Id(id.to_string())])
+    }
+
+    /// Returns the time range in milliseconds.
+    fn times(&self) -> Range<u64> {
+        self.since.map_or(0, |since| since.0)..self.until.map_or(u64::MAX, |until| until.0)
+    }
+
     /// `user` is the user's ID as it appears in a body, and `actors` are the names that the requested actor may have
     /// there.
     fn matches(&self, user: Option<&str>, actors: &[String], event: &StoredEvent) -> bool {

@@ -10,6 +10,7 @@ use super::scan::ErasureStep;
 use super::table_scanner::{ClearOutcome, DeletionRule};
 use super::{manager_attribute, redact, sets};
 use crate::access::Caller;
+use crate::events::audit::archive::{self, OpenedPart, UploadedPart};
 use crate::events::outbox::{MessageContents, MessageKey};
 use crate::events::{audit, event};
 use crate::ids::{RealmId, UserId};
@@ -18,6 +19,9 @@ use crate::tables;
 use crate::tables::{PERSONAL_DATA, PersonalData, REGISTRATION_REQUESTS, SEARCHES};
 use crate::tokens::token::ConsentNotBefore;
 use crate::users::user::{self, PurgeProgress};
+
+/// The name under which an erasure counts the events that it has redacted.
+const AUDIT_EVENTS: &str = "audit events";
 
 /// Returns which of a table's records that mention the user are deleted, or `None` if the table is not scanned.
 pub(super) fn deletion_rule(table: TableId, user_data: &PersonalData) -> Option<DeletionRule> {
@@ -100,7 +104,7 @@ pub fn apply_step(
                     break;
                 }
                 let is_redacted = audit::redact(tx, chain, *number, |body| redact::redact_body(body, &identifiers))?;
-                row.add_removed("audit events", usize::from(is_redacted));
+                row.add_removed(AUDIT_EVENTS, usize::from(is_redacted));
             }
         }
         ErasureStep::Markers(markers) => markers.iter().for_each(|marker| tx.forget_marker::<ConsentNotBefore>(marker)),
@@ -116,6 +120,27 @@ pub fn apply_step(
     }
     write_if_changed(tx, &erased, row)?;
     Ok(TxDecision::Commit(outcome))
+}
+
+/// Replaces an archived part with one in which an erasure has redacted `event_count` events. Returns `false`, and
+/// writes nothing, in the same cases as [`archive::replace_part`].
+///
+/// # Errors
+/// When storage fails, or the node is sealed.
+pub fn apply_part_rewrite(
+    tx: &mut Tx<'_>,
+    erasure_key: &(RealmId, UserId),
+    old: &OpenedPart,
+    uploaded: &UploadedPart,
+    event_count: usize,
+) -> Result<TxDecision<bool>, AbortError> {
+    let decision = archive::replace_part(tx, old, uploaded)?;
+    if let (TxDecision::Commit(_), Some(erased)) = (decision, tx.get::<ErasedUsers>(erasure_key)?) {
+        let mut row = erased.row.clone();
+        row.add_removed(AUDIT_EVENTS, event_count);
+        write_if_changed(tx, &erased, row)?;
+    }
+    Ok(decision)
 }
 
 fn table_name(table: TableId) -> &'static str {

@@ -8,8 +8,9 @@ use raft_store_core::{AbortError, AuditChain, View};
 
 use super::identifiers::UserIdentifiers;
 use super::redact;
-use super::scan::{ErasureStep, MAX_CHANGES_PER_STEP};
-use crate::events::audit::{self, AuditTerm, EventBatch, EventQuery};
+use super::scan::{ErasureStep, MAX_CHANGES_PER_STEP, ScanOutcome};
+use crate::events::audit::archive::{self, PartContent, PartLookup, PartQuery};
+use crate::events::audit::{self, AuditTerm, EventQuery};
 use crate::ids::{RealmId, RequestId};
 
 /// Number of audit events read per batch.
@@ -49,13 +50,20 @@ impl RedactionPass {
     }
 }
 
+/// The number before which a pass continues. A pass searches the archive after the store, so it finds an event that is
+/// archived meanwhile in at least one of them.
+#[derive(Clone, Copy, Debug)]
+enum PassCursor {
+    Store(u64),
+    Archive(u64),
+}
+
 /// The progress of the search.
 #[derive(Debug)]
 pub(super) struct AuditScan {
     realm_chain: AuditChain,
     pass: AuditPass,
-    /// The number before which the current pass continues.
-    before: u64,
+    cursor: PassCursor,
     ips: BTreeSet<IpAddr>,
     registration_requests: BTreeSet<RequestId>,
 }
@@ -65,7 +73,7 @@ impl AuditScan {
         Self {
             realm_chain: AuditChain::Realm(realm.to_string()),
             pass: AuditPass::Origins { known_requests: identifiers.registration_requests.len() },
-            before: u64::MAX,
+            cursor: PassCursor::Store(u64::MAX),
             ips: BTreeSet::new(),
             registration_requests: identifiers.registration_requests.clone(),
         }
@@ -75,96 +83,129 @@ impl AuditScan {
         matches!(self.pass, AuditPass::Complete)
     }
 
-    /// Examines the next batch of events, and returns the step that they need, if any.
+    /// Examines the next batch of events, or finds the next archived part to examine.
     pub(super) fn scan_next(
         &mut self,
         view: &View<'_>,
         mut identifiers: UserIdentifiers,
-    ) -> Result<Option<ErasureStep>, AbortError> {
+    ) -> Result<ScanOutcome, AbortError> {
         identifiers.registration_requests.extend(&self.registration_requests);
-        match &self.pass {
-            AuditPass::Origins { known_requests } => self.collect_origins(view, identifiers, *known_requests),
-            AuditPass::SharedIps => self.drop_shared_ips(view, identifiers),
-            AuditPass::Redaction(pass) => self.find_mentions(view, &identifiers, pass.clone()),
-            AuditPass::Complete => Ok(None),
-        }
-    }
-
-    /// Returns the next events of the realm's chain that may have one of the terms.
-    fn find(&self, view: &View<'_>, terms: &[AuditTerm]) -> Result<EventBatch, AbortError> {
-        let query = EventQuery { terms: Some(terms), numbers: 0..self.before, limit: BATCH_SIZE };
-        audit::find_events(view, &self.realm_chain, &query)
-    }
-
-    /// Continues the current pass before `next` or, if it is complete, starts the following one.
-    fn advance(&mut self, next: Option<u64>, following: AuditPass) {
-        self.before = next.unwrap_or(u64::MAX);
-        if next.is_none() {
-            self.pass = following;
-        }
-    }
-
-    fn collect_origins(
-        &mut self,
-        view: &View<'_>,
-        mut identifiers: UserIdentifiers,
-        known_requests: usize,
-    ) -> Result<Option<ErasureStep>, AbortError> {
-        let terms: Vec<AuditTerm> = identifiers.ids().map(AuditTerm::Id).collect();
-        let batch = self.find(view, &terms)?;
-        let origins = batch.events.iter().filter_map(|event| redact::inspect_origin(&event.body, &mut identifiers));
-        self.ips.extend(origins.filter_map(|(ip, is_own)| is_own.then_some(ip)));
-        self.registration_requests = identifiers.registration_requests;
-        let following = match self.registration_requests.len() {
-            count if count == known_requests => AuditPass::SharedIps,
-            count => AuditPass::Origins { known_requests: count },
+        let (chain, numbers) = match &self.pass {
+            AuditPass::Redaction(pass) => (pass.chain.clone(), pass.numbers.clone()),
+            _ => (self.realm_chain.clone(), 0..u64::MAX),
         };
-        self.advance(batch.next, following);
-        Ok(None)
-    }
-
-    fn drop_shared_ips(
-        &mut self,
-        view: &View<'_>,
-        mut identifiers: UserIdentifiers,
-    ) -> Result<Option<ErasureStep>, AbortError> {
-        let terms: Vec<AuditTerm> = self.ips.iter().copied().map(AuditTerm::Ip).collect();
-        let batch = if terms.is_empty() { EventBatch::default() } else { self.find(view, &terms)? };
-        for event in &batch.events {
-            if let Some((ip, false)) = redact::inspect_origin(&event.body, &mut identifiers) {
-                self.ips.remove(&ip);
+        let terms = self.list_terms(&identifiers);
+        let remaining = |before: u64| numbers.start..numbers.end.min(before);
+        match self.cursor {
+            _ if terms.is_empty() => self.finish_pass(view, &identifiers),
+            PassCursor::Store(before) => {
+                let query = EventQuery { terms: Some(&terms), numbers: remaining(before), limit: BATCH_SIZE };
+                let batch = audit::find_events(view, &chain, &query)?;
+                let events = batch.events.iter().map(|event| (event.number, event.body.as_slice()));
+                let redactions = self.examine(events, identifiers, MAX_CHANGES_PER_STEP);
+                let found: Vec<u64> = redactions.into_iter().map(|(number, _)| number).collect();
+                let next = found.last().copied().filter(|_| found.len() == MAX_CHANGES_PER_STEP).or(batch.next);
+                self.cursor = next.map_or(PassCursor::Archive(u64::MAX), PassCursor::Store);
+                Ok(if found.is_empty() {
+                    ScanOutcome::Continue
+                } else {
+                    ScanOutcome::Found(ErasureStep::Events(chain, found))
+                })
+            }
+            PassCursor::Archive(before) => {
+                let query = PartQuery { terms: Some(&terms), numbers: remaining(before), times: 0..u64::MAX };
+                match archive::find_previous_part(view, &chain, &query)? {
+                    PartLookup::Found(part) => Ok(ScanOutcome::ArchivedPart(part)),
+                    PartLookup::Continue(next) => {
+                        self.cursor = PassCursor::Archive(next);
+                        Ok(ScanOutcome::Continue)
+                    }
+                    PartLookup::Finished => self.finish_pass(view, &identifiers),
+                }
             }
         }
-        self.advance(batch.next, AuditPass::Redaction(RedactionPass::start(view, AuditChain::Cluster, 0)?));
-        // An interrupted erasure has already removed some addresses from the events.
-        let ips: BTreeSet<IpAddr> = self.ips.iter().chain(&identifiers.ips).copied().collect();
-        let requests = self.registration_requests.iter().copied().collect();
-        Ok(batch.next.is_none().then(|| ErasureStep::Traces(ips.into_iter().collect(), requests)))
     }
 
-    fn find_mentions(
+    /// Examines the part that was found, and returns the redacted bodies that it needs. The pass leaves the part only
+    /// once there are none.
+    pub(super) fn examine_part(
         &mut self,
-        view: &View<'_>,
-        identifiers: &UserIdentifiers,
-        mut pass: RedactionPass,
-    ) -> Result<Option<ErasureStep>, AbortError> {
-        let terms = identifiers.audit_terms();
-        let numbers = pass.numbers.start..pass.numbers.end.min(self.before);
-        let batch =
-            audit::find_events(view, &pass.chain, &EventQuery { terms: Some(&terms), numbers, limit: BATCH_SIZE })?;
-        let mentioning = batch.events.iter().filter(|event| redact::redact_body(&event.body, identifiers).is_some());
-        let found: Vec<u64> = mentioning.map(|event| event.number).take(MAX_CHANGES_PER_STEP).collect();
-        pass.needs_follow_up |= !found.is_empty();
-        let following = if pass.needs_follow_up {
-            AuditPass::Redaction(RedactionPass::start(view, pass.chain.clone(), pass.numbers.end)?)
-        } else if pass.chain == AuditChain::Cluster {
-            AuditPass::Redaction(RedactionPass::start(view, self.realm_chain.clone(), 0)?)
-        } else {
-            AuditPass::Complete
+        content: &PartContent,
+        mut identifiers: UserIdentifiers,
+    ) -> Vec<(u64, Vec<u8>)> {
+        identifiers.registration_requests.extend(&self.registration_requests);
+        let events = content.events.iter().rev().map(|event| (event.number, content.body(event)));
+        let redactions = self.examine(events, identifiers, usize::MAX);
+        if let Some(first) = content.events.first().filter(|_| redactions.is_empty()) {
+            self.cursor = PassCursor::Archive(first.number);
+        }
+        redactions
+    }
+
+    /// Returns the terms of the events that the current pass must examine.
+    fn list_terms(&self, identifiers: &UserIdentifiers) -> Vec<AuditTerm> {
+        match &self.pass {
+            AuditPass::Origins { .. } => identifiers.ids().map(AuditTerm::Id).collect(),
+            AuditPass::SharedIps => self.ips.iter().copied().map(AuditTerm::Ip).collect(),
+            AuditPass::Redaction(_) => identifiers.audit_terms(),
+            AuditPass::Complete => Vec::new(),
+        }
+    }
+
+    /// Examines events, given by number and body. Returns the redacted bodies of at most `limit` of them.
+    fn examine<'a>(
+        &mut self,
+        events: impl Iterator<Item = (u64, &'a [u8])>,
+        mut identifiers: UserIdentifiers,
+        limit: usize,
+    ) -> Vec<(u64, Vec<u8>)> {
+        match &mut self.pass {
+            AuditPass::Origins { .. } => {
+                let origins = events.filter_map(|(_, body)| redact::inspect_origin(body, &mut identifiers));
+                self.ips.extend(origins.filter_map(|(ip, is_own)| is_own.then_some(ip)));
+                self.registration_requests = identifiers.registration_requests;
+            }
+            AuditPass::SharedIps => {
+                for (_, body) in events {
+                    if let Some((ip, false)) = redact::inspect_origin(body, &mut identifiers) {
+                        self.ips.remove(&ip);
+                    }
+                }
+            }
+            AuditPass::Redaction(pass) => {
+                let redacted =
+                    events.filter_map(|(number, body)| Some((number, redact::redact_body(body, &identifiers)?)));
+                let redactions: Vec<_> = redacted.take(limit).collect();
+                pass.needs_follow_up |= !redactions.is_empty();
+                return redactions;
+            }
+            AuditPass::Complete => {}
+        }
+        Vec::new()
+    }
+
+    /// Starts the pass that follows the current one.
+    fn finish_pass(&mut self, view: &View<'_>, identifiers: &UserIdentifiers) -> Result<ScanOutcome, AbortError> {
+        let redaction =
+            |chain: AuditChain, first: u64| RedactionPass::start(view, chain, first).map(AuditPass::Redaction);
+        let mut outcome = ScanOutcome::Continue;
+        self.pass = match &self.pass {
+            AuditPass::Origins { known_requests } => match self.registration_requests.len() {
+                count if count == *known_requests => AuditPass::SharedIps,
+                count => AuditPass::Origins { known_requests: count },
+            },
+            AuditPass::SharedIps => {
+                // An interrupted erasure has already removed some addresses from the events.
+                let ips: BTreeSet<IpAddr> = self.ips.iter().chain(&identifiers.ips).copied().collect();
+                let requests = self.registration_requests.iter().copied().collect();
+                outcome = ScanOutcome::Found(ErasureStep::Traces(ips.into_iter().collect(), requests));
+                redaction(AuditChain::Cluster, 0)?
+            }
+            AuditPass::Redaction(pass) if pass.needs_follow_up => redaction(pass.chain.clone(), pass.numbers.end)?,
+            AuditPass::Redaction(pass) if pass.chain == AuditChain::Cluster => redaction(self.realm_chain.clone(), 0)?,
+            AuditPass::Redaction(_) | AuditPass::Complete => AuditPass::Complete,
         };
-        let chain = pass.chain.clone();
-        self.pass = AuditPass::Redaction(pass);
-        self.advance(found.last().copied().filter(|_| found.len() == MAX_CHANGES_PER_STEP).or(batch.next), following);
-        Ok((!found.is_empty()).then_some(ErasureStep::Events(chain, found)))
+        self.cursor = PassCursor::Store(u64::MAX);
+        Ok(outcome)
     }
 }

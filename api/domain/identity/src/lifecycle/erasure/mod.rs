@@ -30,6 +30,8 @@ mod table_scanner;
 #[cfg(test)]
 mod after_restore_test;
 #[cfg(test)]
+mod archive_test;
+#[cfg(test)]
 mod recognise_test;
 #[cfg(test)]
 mod scan_test;
@@ -37,7 +39,7 @@ mod scan_test;
 mod tests;
 
 pub use after_restore::{ReappliedErasure, erase_again, list_erased_since};
-pub use apply::{StepOutcome, apply_step};
+pub use apply::{StepOutcome, apply_part_rewrite, apply_step};
 pub use in_progress::list_in_progress;
 pub(crate) use in_progress::{gains_address_being_erased, users_being_erased};
 pub use lookup::{get, list};

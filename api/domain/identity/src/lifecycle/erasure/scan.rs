@@ -11,6 +11,7 @@ use super::identifiers::UserIdentifiers;
 use super::record::ErasedUsers;
 use super::table_scanner::BATCH_SIZE;
 use super::{mention_index, sets};
+use crate::events::audit::archive::{OpenedPart, PartContent};
 use crate::ids::{ClientId, RealmId, RequestId, UserId};
 use crate::tables::{PERSONAL_DATA, SEARCHES};
 
@@ -59,6 +60,9 @@ pub enum ErasureStep {
 pub enum ScanOutcome {
     /// Traces were found, and this step removes them.
     Found(ErasureStep),
+    /// This part of the audit archive may have traces. The scan returns it again until its content has been passed to
+    /// [`ErasureScan::examine_part`] and has needed no redaction.
+    ArchivedPart(Box<OpenedPart>),
     /// No traces are in this batch; continue scanning.
     Continue,
     /// The scan is complete.
@@ -89,8 +93,7 @@ impl ErasureScan {
     /// # Errors
     /// When storage fails. The scan then starts from the beginning.
     pub fn scan_next(&mut self, view: &View<'_>) -> Result<ScanOutcome, AbortError> {
-        let Some(erased) = view.get::<ErasedUsers>(&self.key)? else { return Ok(ScanOutcome::Finished) };
-        let Some(identifiers) = UserIdentifiers::from_erasure(&erased)? else { return Ok(ScanOutcome::Finished) };
+        let Some(identifiers) = self.load_identifiers(view)? else { return Ok(ScanOutcome::Finished) };
         let realm = &self.key.0;
         let (position, step) = match std::mem::replace(&mut self.position, ScanPosition::Records) {
             ScanPosition::Records => (ScanPosition::NextTable(0), Some(ErasureStep::Records)),
@@ -98,8 +101,9 @@ impl ErasureScan {
             ScanPosition::Table(number, after) => scan_table(view, realm, &identifiers, number, after.as_deref())?,
             ScanPosition::Candidates(number, keys) => examine_candidates(view, &identifiers, number, keys)?,
             ScanPosition::Audit(mut scan) => {
-                let step = scan.scan_next(view, identifiers)?;
-                (if scan.is_complete() { ScanPosition::Sets } else { ScanPosition::Audit(scan) }, step)
+                let outcome = scan.scan_next(view, identifiers)?;
+                self.position = if scan.is_complete() { ScanPosition::Sets } else { ScanPosition::Audit(scan) };
+                return Ok(outcome);
             }
             ScanPosition::Sets => match sets::list_consent_markers(view, realm, identifiers.id)? {
                 markers if markers.is_empty() => (ScanPosition::End, Some(ErasureStep::Finish)),
@@ -112,6 +116,23 @@ impl ErasureScan {
         };
         self.position = position;
         Ok(step.map_or(ScanOutcome::Continue, ScanOutcome::Found))
+    }
+
+    /// Examines the content of the part that the scan has just returned. Returns the number and the redacted body of
+    /// each event that mentions the user, for [`apply_part_rewrite`](super::apply_part_rewrite).
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn examine_part(&mut self, view: &View<'_>, content: &PartContent) -> Result<Vec<(u64, Vec<u8>)>, AbortError> {
+        Ok(match (self.load_identifiers(view)?, &mut self.position) {
+            (Some(identifiers), ScanPosition::Audit(scan)) => scan.examine_part(content, identifiers),
+            _ => Vec::new(),
+        })
+    }
+
+    /// Returns the user's identifiers, or `None` if the erasure is complete.
+    fn load_identifiers(&self, view: &View<'_>) -> Result<Option<UserIdentifiers>, AbortError> {
+        view.get::<ErasedUsers>(&self.key)?.map_or(Ok(None), |erased| UserIdentifiers::from_erasure(&erased))
     }
 }
 

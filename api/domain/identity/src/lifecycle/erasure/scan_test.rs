@@ -127,6 +127,7 @@ fn event_that_is_appended_during_the_redaction_is_redacted_too() {
         let step = match fixture.store.with_view(|view| scan.scan_next(view)).unwrap() {
             ScanOutcome::Found(step) => step,
             ScanOutcome::Continue => continue,
+            ScanOutcome::ArchivedPart(_) => unreachable!("nothing is archived"),
             ScanOutcome::Finished => break,
         };
         while fixture.store.run(|tx| apply_step(tx, &key, &step, &root())).unwrap() == StepOutcome::Repeat {}

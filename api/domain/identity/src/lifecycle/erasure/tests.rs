@@ -50,6 +50,7 @@ pub(super) fn run_erasure_job(fixture: &TestRealm) -> Vec<(String, u64)> {
                     while fixture.store.run(|tx| apply_step(tx, &key, &step, &job)).unwrap() == StepOutcome::Repeat {}
                 }
                 ScanOutcome::Continue => {}
+                ScanOutcome::ArchivedPart(_) => unreachable!("nothing is archived"),
                 ScanOutcome::Finished => break,
             }
         }

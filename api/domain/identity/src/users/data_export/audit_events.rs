@@ -19,6 +19,8 @@ pub struct AuditExportPage {
     pub events: Vec<Value>,
     /// The cursor of the next page; `None` on the last page.
     pub next: Option<u64>,
+    /// Whether this is the last page and older events are archived. Those are not exported.
+    pub has_archived: bool,
 }
 
 /// Exports the audit events about a user. The IP address and details are included only for the user's own actions.
@@ -52,5 +54,5 @@ pub fn export_audit_events(
         ];
         Some(object(fields))
     });
-    Ok(AuditExportPage { events: events.collect(), next: page.next })
+    Ok(AuditExportPage { events: events.collect(), next: page.next, has_archived: page.archived.is_some() })
 }

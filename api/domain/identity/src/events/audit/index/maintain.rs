@@ -9,7 +9,7 @@ use super::find::stored_events;
 use super::record::{BLOCK_SIZE, IndexEntries, IndexEntry, IndexedRange, entry_key, first_event_of, locate};
 use super::term::{TermHash, UNINDEXED, hash_terms};
 use crate::events::audit::fill_redacted_bodies;
-use crate::events::audit::retention::is_past_retention;
+use crate::events::audit::retention::is_prunable;
 
 /// The maximum number of entries of a block when it is indexed. One transaction writes or deletes them all, and
 /// redactions can add a few.
@@ -32,7 +32,7 @@ fn find_step(read: &impl Read, chain: &AuditChain, range: IndexedRange) -> Resul
     let stored = stored_events(read.unguarded(), chain)?;
     let is_empty = range.events().is_empty();
     let first_block = if is_empty { (stored.start - 1).div_ceil(BLOCK_SIZE) } else { range.first_block };
-    if is_past_retention(read, chain, first_event_of(first_block))? {
+    if is_prunable(read, chain, first_event_of(first_block))? {
         return Ok((!is_empty).then_some(IndexStep::RemoveFirst));
     }
     let next_block = if is_empty { first_block } else { range.end_block };
@@ -144,6 +144,11 @@ pub(in crate::events::audit) fn first_indexed_event(
     chain: &AuditChain,
 ) -> Result<Option<u64>, AbortError> {
     Ok(IndexedRange::load(read, chain)?.events().next())
+}
+
+/// Makes the transaction conflict with any other that redacts, erases or prunes a chain's events.
+pub(in crate::events::audit) fn guard_events(tx: &mut Tx<'_>, chain: &AuditChain) -> Result<(), AbortError> {
+    IndexedRange::load(tx, chain)?.store(tx, chain)
 }
 
 /// Returns whether the events up to `last_number` may be pruned, and keeps them from being indexed concurrently.

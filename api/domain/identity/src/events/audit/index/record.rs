@@ -41,8 +41,8 @@ pub(super) fn entry_key(chain: &AuditChain, term: TermHash, block: u64) -> (Stri
 
 /// The consecutive blocks of a chain that are indexed.
 ///
-/// Events are not guarded. Instead, every transaction that indexes, redacts or prunes events reads and writes this
-/// record, so that any two of them conflict.
+/// Events are not guarded. Instead, every transaction that indexes, redacts, archives or prunes events reads and writes
+/// this record, so that any two of them conflict.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
 pub struct IndexedRange {
     /// The first indexed block.

@@ -370,6 +370,7 @@ types! {
     "vo.switch_signer" "VoSignerSwitchedEvent" VO None "Signing certificate of VO {object} switched",
 
     "audit.retain" "AuditRetentionUpdatedEvent" AUDIT None "Retention of audit events set",
+    "audit.archive" "AuditArchivingUpdatedEvent" AUDIT None "Archiving of audit events set",
     "audit.erase" "AuditEventErasedEvent" AUDIT None "Audit event {object} erased",
     "settings.update" "SettingsUpdatedEvent" CLUSTER None "Settings updated: version {object}",
     "settings.roll_back" "SettingsRolledBackEvent" CLUSTER None "Settings rolled back: version {object}",
