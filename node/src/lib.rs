@@ -2,6 +2,7 @@
 //!
 //! This crate wires together the protocols in `api/` and the replicated store in `raft-store/`.
 
+pub mod audit_archive;
 pub mod backup;
 pub mod cli;
 pub mod config;

@@ -14,7 +14,17 @@ pub struct SetRetentionRequest {
     pub keep_days: Option<u32>,
 }
 
+/// The age at which audit events are moved to the backup target.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SetArchivingRequest {
+    /// The age in seconds. With null, no further events are archived.
+    pub after_seconds: Option<u32>,
+}
+
 endpoints! {
+    /// List the size of each audit chain, and the state of its archive.
+    CHAINS: Get "/v1/cluster/audit/chains" {"stale"};
     /// List the cluster's audit events.
     EVENTS: Get "/v1/cluster/audit" {"from" "count" "stale"};
     /// Search the cluster's audit events, newest first. Pass the response's `next` as `before` for the next page.
@@ -22,6 +32,8 @@ endpoints! {
         {"actor" "event" "since_ms" "until_ms" "address" "before" "count" "stale"};
     /// Set the retention period of the cluster's audit events.
     SET_EVENT_RETENTION: Put "/v1/cluster/audit/retention" [Required SetRetentionRequest];
+    /// Set the age at which the cluster's audit events are archived.
+    SET_EVENT_ARCHIVING: Put "/v1/cluster/audit/archiving" [Required SetArchivingRequest];
     /// Erase the body of one of the cluster's audit events.
     ERASE_EVENT: Delete "/v1/cluster/audit/{number}";
     /// List a realm's audit events.
@@ -31,6 +43,8 @@ endpoints! {
         {"person" "actor" "event" "since_ms" "until_ms" "address" "before" "count" "stale"};
     /// Set the retention period of a realm's audit events.
     SET_REALM_EVENT_RETENTION: Put "/v1/realms/{realm}/audit/retention" [Required SetRetentionRequest];
+    /// Set the age at which a realm's audit events are archived.
+    SET_REALM_EVENT_ARCHIVING: Put "/v1/realms/{realm}/audit/archiving" [Required SetArchivingRequest];
     /// Erase the body of one of a realm's audit events.
     ERASE_REALM_EVENT: Delete "/v1/realms/{realm}/audit/{number}";
 }

@@ -13,6 +13,7 @@ use super::runner::{BackupWorker, BoxError};
 use super::status::wall_ms;
 use super::target;
 use super::timetable::{BackupStep, BackupTimetable, BackupUrgency};
+use crate::audit_archive;
 
 impl BackupWorker {
     pub(super) async fn run_full_backups(self: Arc<Self>, mut timetable: BackupTimetable<Backup>) {
@@ -102,6 +103,9 @@ impl BackupWorker {
         tracing::info!(backup = name, bytes = backup.sealed_bytes, "a scheduled backup was created and verified");
         let removed = self.prune_old(&target, &keys, Some(name)).await;
         removed.map_err(|error| format!("old backups cannot be removed: {error}"))?;
+        if let Err(error) = audit_archive::sweep(&self.store, &target, &self.cluster).await {
+            tracing::warn!(%error, place = self.schedule.to, "failed to remove unused objects of the audit archive");
+        }
         Ok(None)
     }
 

@@ -30,7 +30,8 @@ impl BackupMetrics {
         )?;
         let failing = Opts::new(
             "woad_backup_failing",
-            "1 while full backups (`what` is `backup`) or continuous log backups (`what` is `log`) are failing.",
+            "1 while full backups (`what` is `backup`), continuous log backups (`what` is `log`) or the work on an \
+             audit archive (`what` is `audit_archive`) are failing.",
         );
         let failing = IntGaugeVec::new(failing, &["what"])?;
         let drill_timestamp = IntGauge::new(
@@ -43,6 +44,7 @@ impl BackupMetrics {
         )?;
         let metrics = Self { verified_timestamp, saved_timestamp, failing, drill_timestamp, not_proven };
         metrics.update(None);
+        metrics.set_archive_failing(false);
         Ok(metrics)
     }
 
@@ -56,6 +58,10 @@ impl BackupMetrics {
             Box::new(self.drill_timestamp.clone()),
             Box::new(self.not_proven.clone()),
         ]
+    }
+
+    pub(super) fn set_archive_failing(&self, is_failing: bool) {
+        self.failing.with_label_values(&["audit_archive"]).set(is_failing.into());
     }
 
     pub(super) fn update(&self, status: Option<&BackupStatus>) {

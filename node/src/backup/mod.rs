@@ -37,8 +37,9 @@ use status::StatusBoard;
 use target_probe::ProbeCache;
 
 pub use metrics::BackupMetrics;
+pub(crate) use pack::run_low_priority;
 pub use scheduler::BackupScheduler;
-pub(crate) use target::{BackupTargetError, open_target};
+pub(crate) use target::{BackupTargetError, open as open_without_marker, open_target};
 
 /// Creates backups from the node's own store.
 pub struct BackupService {

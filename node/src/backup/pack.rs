@@ -33,7 +33,7 @@ pub(super) fn lower_thread_priority() {
 }
 
 /// Runs `work` on a low-priority thread. The work is cancelled when the returned future is dropped.
-pub(super) async fn run_low_priority<T, E, F>(work: impl FnOnce() -> F + Send + 'static) -> Result<T, E>
+pub(crate) async fn run_low_priority<T, E, F>(work: impl FnOnce() -> F + Send + 'static) -> Result<T, E>
 where
     T: Send + 'static,
     E: From<io::Error> + Send + 'static,

@@ -11,6 +11,7 @@ use tokio::runtime::Runtime;
 use tokio_util::sync::{CancellationToken, DropGuard};
 use woad_admin::{BackupStatus, NodeQuery};
 use woad_identity::cluster_settings::{self, BackupSchedule, DrillStatus};
+use woad_identity::events::audit::archive;
 
 use super::BackupMetrics;
 use super::runner::ScheduleRunner;
@@ -83,6 +84,7 @@ impl SchedulerTask {
         let mut last_shipment: Option<DropGuard> = None;
         let mut last_query = None::<Instant>;
         while tokio::time::timeout(POLL_INTERVAL, self.stop.cancelled()).await.is_err() {
+            self.update_archive_metric().await;
             let Some((schedule, drills)) = self.load_settings().await else { continue };
             let Some(schedule) = schedule else {
                 runner = None;
@@ -137,6 +139,13 @@ impl SchedulerTask {
             Ok((cluster_settings::load_current(view)?.backup, cluster_settings::load_drill_status(view)?))
         });
         read.await.ok().map(|result| result.value)
+    }
+
+    async fn update_archive_metric(&self) {
+        let request = StoreRequest::new("job:backup");
+        if let Ok(response) = self.store.view(&request, Freshness::Local, archive::has_failures).await {
+            self.metrics.set_archive_failing(response.value);
+        }
     }
 
     /// Fetches the backup status from the node that runs the schedule.

@@ -61,7 +61,7 @@ fn systemd_sandbox_hint(error: &TargetError) -> Option<String> {
 }
 
 /// Opens the target. The credentials are read on every call, so that changing them needs no restart.
-pub(super) fn open(schedule: &BackupSchedule) -> Result<BackupTarget, BackupTargetError> {
+pub(crate) fn open(schedule: &BackupSchedule) -> Result<BackupTarget, BackupTargetError> {
     let file = Some(&schedule.credentials_file).filter(|file| !file.is_empty());
     let credentials = file.map(|file| CredentialsFile::new(PathBuf::from(file)));
     Ok(BackupTarget::open(&schedule.to.parse()?, credentials.as_ref())?)

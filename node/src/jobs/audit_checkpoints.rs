@@ -1,5 +1,5 @@
-//! Maintains the audit chains: signs their heads, indexes their events, and prunes those that are past their retention
-//! period.
+//! Maintains the audit chains: signs their heads, indexes their events, and prunes those that are archived or past
+//! their retention period.
 
 use std::time::Duration;
 

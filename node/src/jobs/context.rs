@@ -31,6 +31,8 @@ pub(super) struct JobContext {
     pub(super) services: Services,
     /// This node's ID.
     pub(super) node: u64,
+    /// The cluster's ID.
+    pub(super) cluster_id: String,
     pub(super) leadership: Leadership,
     pub(super) metrics: JobMetrics,
     /// This node's backup service, or `None` if its store does not support backups.
@@ -56,7 +58,19 @@ impl JobContext {
         stop: CancellationToken,
     ) -> Self {
         let (data_dir, scan_queue) = (PathBuf::new(), Arc::default());
-        Self { services, node, leadership, metrics, backups: None, dispatcher, data_dir, job: "", stop, scan_queue }
+        Self {
+            services,
+            node,
+            cluster_id: String::new(),
+            leadership,
+            metrics,
+            backups: None,
+            dispatcher,
+            data_dir,
+            job: "",
+            stop,
+            scan_queue,
+        }
     }
 
     /// Returns a copy of the context for one job, valid until `stop` is cancelled.

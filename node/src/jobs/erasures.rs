@@ -1,20 +1,36 @@
 //! Removes every trace of users who are being erased.
 
+use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
-use raft_store_core::{Read as _, StoreError, TxDecision, View};
+use raft_store_core::{AuditChain, Read as _, StoreError, Tx, TxDecision, View};
+use tokio::time::Instant;
 use woad_http::idempotency::IdempotencyRecords;
+use woad_identity::events::audit::archive::OpenedPart;
 use woad_identity::lifecycle::erasure::{self, ErasedUsers, ErasureScan, ScanOutcome, StepOutcome};
 use woad_identity::{RealmId, UserId};
 
+use super::archive_access::ARCHIVE_RETRY_DELAY;
 use super::{JobContext, RealmJob};
+use crate::audit_archive::ArchiveError;
 
 /// The number of idempotency keys that one scan reads.
 const KEYS_PER_SCAN: usize = 1_000;
 
 /// The job that carries out erasures.
 #[derive(Default)]
-pub(super) struct ErasureJob;
+pub(super) struct ErasureJob {
+    /// The erasures that wait for the audit archive, by pseudonym.
+    stalled: BTreeMap<UserId, StalledErasure>,
+}
+
+/// An erasure whose scan is at an archived part that could not be read or written.
+struct StalledErasure {
+    scan: ErasureScan,
+    failure: String,
+    retry_at: Instant,
+}
 
 impl RealmJob for ErasureJob {
     const NAME: &'static str = "erasures";
@@ -22,25 +38,46 @@ impl RealmJob for ErasureJob {
     const INTERVAL: Duration = Duration::from_secs(1);
 
     async fn run_round(&mut self, ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
-        for user_key in ctx.read(erasure::list_in_progress).await?.into_iter().filter(|key| key.0 == *realm) {
-            if let Err(error) = erase_user(ctx, &user_key).await {
-                tracing::warn!(%error, realm = %user_key.0, person = %user_key.1, "an erasure was interrupted; will retry");
-                ctx.record_failure();
+        let mut in_progress = ctx.read(erasure::list_in_progress).await?;
+        in_progress.retain(|key| key.0 == *realm);
+        self.stalled.retain(|pseudonym, _| in_progress.iter().any(|key| key.1 == *pseudonym));
+        for user_key in in_progress {
+            if self.stalled.get(&user_key.1).is_some_and(|stalled| Instant::now() < stalled.retry_at) {
+                continue;
+            }
+            let stalled = self.stalled.remove(&user_key.1);
+            let mut scan = stalled.map_or_else(|| ErasureScan::new(user_key.clone()), |stalled| stalled.scan);
+            let Err(error) = erase_user(ctx, &user_key, &mut scan).await else { continue };
+            tracing::warn!(%error, realm = %user_key.0, person = %user_key.1, "an erasure was interrupted; will retry");
+            ctx.record_failure();
+            // After a failure of the store, the scan may be past a step that was not applied.
+            if !matches!(error, ArchiveError::Store(_)) {
+                let failure = format!("an erasure cannot be completed: {error}");
+                let retry_at = Instant::now() + ARCHIVE_RETRY_DELAY;
+                self.stalled.insert(user_key.1, StalledErasure { scan, failure, retry_at });
             }
         }
-        Ok(())
+        let failure = self.stalled.values().next().map(|stalled| stalled.failure.as_str());
+        ctx.report_archive_failure(&AuditChain::Realm(realm.to_string()), failure).await
     }
 }
 
 /// Removes one user's traces until none is left or this node loses leadership. The next leader then starts over.
-async fn erase_user(ctx: &JobContext, user_key: &(RealmId, UserId)) -> Result<(), StoreError> {
+async fn erase_user(
+    ctx: &JobContext,
+    user_key: &(RealmId, UserId),
+    erasure_scan: &mut ErasureScan,
+) -> Result<(), ArchiveError> {
     delete_idempotency_keys(ctx, user_key).await?;
     let request = ctx.request();
     let caller = ctx.caller();
-    let mut erasure_scan = ErasureScan::new(user_key.clone());
     while !ctx.is_cancelled() {
         let step = match ctx.scan_step(|view| erasure_scan.scan_next(view)).await? {
             ScanOutcome::Found(step) => step,
+            ScanOutcome::ArchivedPart(part) => {
+                redact_part(ctx, user_key, erasure_scan, &part).await?;
+                continue;
+            }
             ScanOutcome::Continue => continue,
             ScanOutcome::Finished => return Ok(()),
         };
@@ -53,6 +90,30 @@ async fn erase_user(ctx: &JobContext, user_key: &(RealmId, UserId)) -> Result<()
             }
         }
     }
+    Ok(())
+}
+
+/// Examines an archived part, and rewrites it if it mentions the user. The scan then checks the part again.
+async fn redact_part(
+    ctx: &JobContext,
+    user_key: &(RealmId, UserId),
+    erasure_scan: &mut ErasureScan,
+    part: &OpenedPart,
+) -> Result<(), ArchiveError> {
+    let _slot = ctx.reserve_part_slot().await;
+    let mut content = ctx.download_part(part).await?;
+    let redactions = ctx.scan_step(|view| erasure_scan.examine_part(view, &content)).await?;
+    let count = redactions.len();
+    if count == 0 {
+        return Ok(());
+    }
+    for (number, body) in redactions {
+        content.redact(number, body);
+    }
+    let uploaded = ctx.upload_part(&part.chain, part.row.clone(), Arc::new(content)).await?;
+    let rewrite = |tx: &mut Tx<'_>| erasure::apply_part_rewrite(tx, user_key, part, &uploaded, count);
+    ctx.store().transact(&ctx.request(), rewrite).await?;
+    ctx.record_success();
     Ok(())
 }
 
@@ -116,8 +177,8 @@ mod tests {
             .unwrap();
         let ctx = JobContext::for_test(&memory, ErasureJob::NAME);
         let other = JobContext::for_test(&memory, ErasureJob::NAME);
-        let mut first_job = ErasureJob;
-        let mut second_job = ErasureJob;
+        let mut first_job = ErasureJob::default();
+        let mut second_job = ErasureJob::default();
         let results = tokio::join!(first_job.run_round(&ctx, &realm), second_job.run_round(&other, &realm));
         assert_eq!(results, (Ok(()), Ok(())));
         let final_state = memory.with_view(|view| {

@@ -6,6 +6,8 @@
 mod access_reviews;
 mod account_lifecycle;
 mod approver_digests;
+mod archive_access;
+mod audit_archive;
 mod audit_checkpoints;
 mod aup_reminders;
 mod backpressure;
@@ -70,6 +72,8 @@ const JOBS: &[JobDefinition] = &[
     declare_per_realm::<unused_clients::UnusedClientsJob>(),
     declare::<audit_checkpoints::AuditCheckpointJob>(),
     declare_per_realm::<audit_checkpoints::AuditCheckpointJob>(),
+    declare::<audit_archive::AuditArchiveJob>(),
+    declare_per_realm::<audit_archive::AuditArchiveJob>(),
     declare::<realm_purge::RealmPurgeJob>(),
     declare::<realm_restore::RealmRestoreJob>(),
     declare_per_realm::<expiring_certificates::ExpiringCertificatesJob>(),
@@ -140,6 +144,7 @@ pub async fn run(
     let node_id = member.control().status().node.0;
     let stats_task = tokio::spawn(usage_stats::run(services.clone(), node_id, stop.clone()));
     let ctx = JobContext {
+        cluster_id: member.control().status().cluster_id,
         backups,
         data_dir,
         ..JobContext::new(services, node_id, Leadership::from_member(member), metrics, dispatcher, stop)

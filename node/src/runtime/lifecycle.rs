@@ -12,6 +12,7 @@ use zeroize::Zeroizing;
 use super::RunError;
 use super::cluster_summary::ClusterSummaryProvider;
 use super::peer_queries::PeerQueryHandler;
+use crate::audit_archive::CachingArchiveReader;
 use crate::backup::BackupService;
 use crate::config::SecretText;
 use crate::foreign_peers::ForeignPeers;
@@ -74,6 +75,7 @@ impl LifecycleState {
             .with_outgoing(Arc::clone(&dependencies.outgoing_client))
             .with_mail_server(dependencies.has_mail_server)
             .with_session_check(woad_connectors::confirm_session)
+            .with_archive_reader(Arc::new(CachingArchiveReader::new(member.store())))
             .with_cluster(Arc::new(summary));
         let _ = self.services.set(services.clone());
         let handler = PeerQueryHandler {

@@ -2,6 +2,7 @@
 //! who reads its disks.
 
 mod audit;
+mod audit_archive;
 mod backups;
 mod erasure;
 mod independent_verifier;

@@ -10,8 +10,9 @@ use serde_json::Value;
 use woad_admin_api::EmptyBody;
 use woad_admin_api::audit::SetRetentionRequest;
 use woad_http::Problem;
-use woad_identity::events::audit;
+use woad_identity::events::audit::{self, archive};
 
+use crate::archived_parts::read_part;
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
 use crate::path::AuditEventPath;
 
@@ -58,7 +59,8 @@ pub(crate) struct AuditEventPage {
     count: u64,
     /// The chain's digest after its last event.
     head: String,
-    /// The number of pruned events. `base_head` is the chain's digest after the last of them.
+    /// The number of pruned events, which are not in the archive either. `base_head` is the chain's digest after the
+    /// last of them.
     base_count: u64,
     base_head: String,
     /// The signature over the base, as a compact JWS; null if nothing has been pruned.
@@ -69,11 +71,14 @@ pub(crate) struct AuditEventPage {
     keys: Vec<Value>,
     /// The retention period in days; null if events are never pruned.
     keep_days: Option<u32>,
+    /// Whether the body of an erased event has yet to be removed from the archive; omitted if not.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_pending_erasures: bool,
     events: Vec<AuditEventView>,
 }
 
 /// Returns the audit chain of the realm in the request path.
-async fn load_realm_chain(call: &ClusterCall) -> Result<AuditChain, Problem> {
+pub(crate) async fn load_realm_chain(call: &ClusterCall) -> Result<AuditChain, Problem> {
     let realm = call.read(|view| call.load_realm(view)).await?;
     Ok(AuditChain::Realm(realm.key.to_string()))
 }
@@ -91,12 +96,11 @@ pub(crate) async fn list_cluster_events(call: AdminCall) -> Result<Json<AuditEve
 async fn load_page(call: &ClusterCall, chain: &AuditChain) -> Result<Json<AuditEventPage>, Problem> {
     let from = call.number_query_param("from", 1)?;
     let limit = call.page_size(MAX_PAGE)?;
-    let page = call.read(|view| {
+    let read = call.read(|view| {
         let head = view.audit_head(chain.name())?;
-        let base = view.audit_base(chain.name())?;
-        let events = view.audit_events(chain.name(), from, limit)?;
+        let archive::EventLocations { base, parts, stored } = archive::locate_events(view, chain, from, limit)?;
         let signed = audit::load_verification_info(view, chain)?;
-        Ok(AuditEventPage {
+        let page = AuditEventPage {
             chain: chain.name().to_owned(),
             count: head.count,
             head: HEXLOWER.encode(&head.digest),
@@ -106,10 +110,20 @@ async fn load_page(call: &ClusterCall, chain: &AuditChain) -> Result<Json<AuditE
             checkpoint: signed.checkpoint,
             keys: signed.keys.iter().map(|key| serde_json::from_str(key).unwrap_or_default()).collect(),
             keep_days: signed.keep_days,
-            events: events.into_iter().map(AuditEventView::from).collect(),
-        })
+            has_pending_erasures: archive::has_pending_erasures(view, chain)?,
+            events: Vec::new(),
+        };
+        Ok((page, parts, stored))
     });
-    page.await.map(Json)
+    let (mut page, parts, stored) = read.await?;
+    for part in &parts {
+        let content = read_part(call, part, from > part.row.first_event).await?;
+        let events = content.events.iter().filter(|event| event.number >= from);
+        let remaining = limit.saturating_sub(page.events.len());
+        page.events.extend(events.take(remaining).cloned().map(AuditEventView::from));
+    }
+    page.events.extend(stored.into_iter().map(AuditEventView::from));
+    Ok(Json(page))
 }
 
 /// Handles `PUT /v1/realms/{realm}/audit/retention`.
@@ -155,8 +169,11 @@ pub(crate) async fn erase_cluster_event(call: AdminCall<EmptyBody, AuditEventPat
 async fn erase(call: &ClusterCall, chain: &AuditChain, number: &str) -> Result<(), Problem> {
     let event_not_found = || not_found("event", "no-such-event");
     let number: u64 = number.parse().map_err(|_| event_not_found())?;
-    let events = call.read(|view| Ok(view.audit_events(chain.name(), number, 1)?)).await?;
-    if events.first().is_none_or(|event| event.number != number) {
+    let exists = call.read(|view| {
+        let is_stored = view.audit_events(chain.name(), number, 1)?.first().is_some_and(|event| event.number == number);
+        Ok(is_stored || archive::is_archived(view, chain, number)?)
+    });
+    if !exists.await? {
         return Err(event_not_found());
     }
     let result = call.transact(|tx| {

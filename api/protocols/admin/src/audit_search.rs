@@ -7,9 +7,11 @@ use serde::Serialize;
 use woad_http::{IpNetwork, Problem};
 use woad_identity::UserId;
 use woad_identity::access::ReadAccess;
+use woad_identity::events::audit::archive::PartLookup;
 use woad_identity::events::audit::{self, AuditFilter, AuditSearchPage, EventName};
 use woad_identity::transaction_step::HandlerError;
 
+use crate::archived_parts::read_part;
 use crate::audit::{AuditEventView, MAX_PAGE};
 use crate::call::{AdminCall, ClusterCall, bad_request};
 use crate::users::UserRef;
@@ -60,7 +62,7 @@ pub(crate) async fn search_cluster(call: AdminCall) -> Result<Json<SearchAuditEv
     let matches_address = |address| network.is_some_and(|network| network.contains(address));
     let search = AuditFilter { ip_filter: network.is_some().then_some(&matches_address), ..criteria };
     let page = call.read(|view| Ok(audit::search_cluster(view, &search, &call.caller)?)).await?;
-    Ok(Json(page.into()))
+    Ok(Json(continue_in_archive(&call, &search, page).await?.into()))
 }
 
 /// Handles `GET /v1/realms/{realm}/audit/search`.
@@ -75,7 +77,28 @@ pub(crate) async fn search_realm(call: AdminCall) -> Result<Json<SearchAuditEven
         search.user = call.query_param("person").map(|text| resolve_user_id(access, text)).transpose()?;
         Ok(access.audit_events(&search)?)
     });
-    Ok(Json(page.await?.into()))
+    let page = page.await?;
+    Ok(Json(continue_in_archive(&call, &search, page).await?.into()))
+}
+
+/// Continues a search that is complete in the store. A response has the events of the store or of one archived part.
+async fn continue_in_archive(
+    call: &ClusterCall,
+    filter: &AuditFilter<'_>,
+    mut page: AuditSearchPage,
+) -> Result<AuditSearchPage, Problem> {
+    let Some(search) = page.archived.take() else { return Ok(page) };
+    if !page.events.is_empty() {
+        return Ok(AuditSearchPage { next: Some(search.before()), ..page });
+    }
+    Ok(match call.read(|view| Ok(search.find_part(view, filter)?)).await? {
+        PartLookup::Found(part) => {
+            let content = read_part(call, &part, search.before() <= part.row.last_event).await?;
+            search.search_part(filter, &content)
+        }
+        PartLookup::Continue(before) => AuditSearchPage { next: Some(before), ..page },
+        PartLookup::Finished => page,
+    })
 }
 
 /// Resolves a user name or ID to a user ID. A deleted user can be specified only by ID.

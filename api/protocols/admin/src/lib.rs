@@ -11,7 +11,9 @@
 mod admin_roles;
 #[cfg(test)]
 mod admin_roles_test;
+mod archived_parts;
 mod audit;
+mod audit_archive;
 mod audit_search;
 mod aup;
 #[cfg(test)]
@@ -188,10 +190,13 @@ fn add_cluster_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(audit_api::EVENTS, audit::list_cluster_events)
         .with(audit_api::SEARCH_EVENTS, audit_search::search_cluster)
         .with(audit_api::SET_EVENT_RETENTION, audit::set_cluster_retention)
+        .with(audit_api::CHAINS, audit_archive::list_chains)
+        .with(audit_api::SET_EVENT_ARCHIVING, audit_archive::set_cluster_archiving)
         .with(audit_api::ERASE_EVENT, audit::erase_cluster_event)
         .with_permission(ReadAudit, audit_api::REALM_EVENTS, audit::list_realm_events)
         .with_permission(ReadAudit, audit_api::SEARCH_REALM_EVENTS, audit_search::search_realm)
         .with(audit_api::SET_REALM_EVENT_RETENTION, audit::set_realm_retention)
+        .with(audit_api::SET_REALM_EVENT_ARCHIVING, audit_archive::set_realm_archiving)
         .with(audit_api::ERASE_REALM_EVENT, audit::erase_realm_event)
         .with(outbox_api::TEST, outbox::send_test)
         .with(outbox_api::LIST, outbox::list)

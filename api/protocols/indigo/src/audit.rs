@@ -38,6 +38,9 @@ struct SearchAuditEventsResponse {
     events: Vec<AuditEventView>,
     /// The value to pass as `before` for the next page, or null if there are no more events.
     next: Option<u64>,
+    /// Whether older events are archived, and can be searched only with `woadctl audit list`; omitted if not.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    older_events_archived: bool,
 }
 
 impl From<AuditSearchPage> for SearchAuditEventsResponse {
@@ -47,7 +50,7 @@ impl From<AuditSearchPage> for SearchAuditEventsResponse {
             time: format_timestamp(event.timestamp.0),
             event: serde_json::from_slice(&event.body).unwrap_or_default(),
         });
-        Self { events: events.collect(), next: page.next }
+        Self { events: events.collect(), next: page.next, older_events_archived: page.archived.is_some() }
     }
 }
 

@@ -24,17 +24,21 @@ pub async fn export_user_data(
     let Some(mut document) = found.value else { return Ok(None) };
     let mut events = Vec::new();
     let mut before = None;
+    let mut is_archived = false;
     for _ in 0..MAX_AUDIT_PAGES {
         let page = store.view(request, Freshness::Local, |view| export_audit_events(view, realm, id, before, caller));
-        let AuditExportPage { events: batch, next } = page.await?.value;
+        let AuditExportPage { events: batch, next, has_archived } = page.await?.value;
         events.extend(batch);
         before = next;
+        is_archived = has_archived;
         if before.is_none() {
             break;
         }
     }
     if let Some(document) = document.as_object_mut() {
-        document.insert("history".to_owned(), json!({ "events": events, "complete": before.is_none() }));
+        let is_complete = before.is_none() && !is_archived;
+        let history = json!({ "events": events, "complete": is_complete, "older_events_archived": is_archived });
+        document.insert("history".to_owned(), history);
     }
     Ok(Some(document))
 }

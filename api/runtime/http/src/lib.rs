@@ -4,6 +4,7 @@
 //! [`middleware::wrap`] adds limits, headers, logging and metrics around them, and [`server::serve`] serves the
 //! connections.
 
+mod archive_reader;
 mod auth_attempt;
 mod auth_throttle;
 pub mod bearer;
@@ -69,6 +70,7 @@ mod test_server;
 #[cfg(test)]
 mod testing;
 
+pub use archive_reader::ArchiveReader;
 pub use bearer::{BearerCall, BearerError, ScimCall, TokenLocation, UserinfoCall, VerifiedBearer};
 pub use certificates::{
     CertificateAuthError, ClientCertChain, ClientCertError, ClientCertValidator, ClientCertificates, IssuedProxy,

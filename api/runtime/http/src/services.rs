@@ -24,6 +24,7 @@ use woad_identity::transaction_step::{self, HandlerError};
 use woad_outgoing::OutgoingClient;
 use zeroize::Zeroizing;
 
+use crate::archive_reader::ArchiveReader;
 use crate::certificates::{ClientCertValidator, ClientCertificates};
 use crate::client_keys::ClientKeyCache;
 use crate::cluster_health::ClusterHealthProvider;
@@ -108,6 +109,8 @@ pub struct ServicesInner {
     pub secret_uses: Arc<SecretUseTracker>,
     /// The source of cluster health, or `None` if this store is not part of a cluster.
     pub cluster: Option<Arc<dyn ClusterHealthProvider>>,
+    /// The reader of archived audit events. With `None`, they cannot be read.
+    pub archive_reader: Option<Arc<dyn ArchiveReader>>,
     /// A cache of the realms of recently requested hosts.
     pub(crate) realms_by_host: Arc<ViewCache<HostName, StoredRecord<Realms>>>,
     /// A cache of the revision of each realm's logo, if it has one.
@@ -170,6 +173,7 @@ impl Services {
             tokens_by_client: Arc::default(),
             secret_uses: Arc::default(),
             cluster: None,
+            archive_reader: None,
             realms_by_host: Arc::default(),
             logo_revisions: Arc::default(),
             basic_auth_is_undecoded: Arc::default(),
@@ -247,6 +251,13 @@ impl Services {
     #[must_use]
     pub fn with_cluster(mut self, cluster: Arc<dyn ClusterHealthProvider>) -> Self {
         self.cluster = Some(cluster);
+        self
+    }
+
+    /// Makes the audit archive available to handlers.
+    #[must_use]
+    pub fn with_archive_reader(mut self, reader: Arc<dyn ArchiveReader>) -> Self {
+        self.archive_reader = Some(reader);
         self
     }
 

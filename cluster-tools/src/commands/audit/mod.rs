@@ -1,15 +1,18 @@
-//! `woadctl audit`: lists, exports, verifies and prunes audit chains.
+//! `woadctl audit`: lists, exports, verifies, archives and prunes audit chains.
 
+mod archive;
 mod search;
 mod verify;
 mod view;
 
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
 
 use clap::{Args, Subcommand};
 use serde::Serialize;
 use serde_json::{Value, json};
+use tokio::time::sleep;
 use woad_admin_api::Endpoint;
 use woad_admin_api::audit::{
     ERASE_EVENT, ERASE_REALM_EVENT, EVENTS, REALM_EVENTS, SET_EVENT_RETENTION, SET_REALM_EVENT_RETENTION,
@@ -23,12 +26,19 @@ use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::output::print_note;
 use crate::private_file;
+use crate::table::is_true;
 use crate::units::{DAY_SECS, pluralise};
+use archive::ArchiveAuditArgs;
+pub(in crate::commands) use archive::list_findings;
 use search::SearchAuditArgs;
 use verify::{ChainReader, ExportLine, VerifyAuditArgs};
 
 /// The maximum number of events that the node returns in one page.
 const MAX_PAGE_SIZE: u64 = 100;
+/// How long `audit erase` waits for the content of an event to be removed from the archive.
+const ERASURE_TIMEOUT: Duration = Duration::from_secs(60);
+/// The interval between checks of that removal.
+const POLL_INTERVAL: Duration = Duration::from_millis(300);
 
 #[derive(Subcommand)]
 pub(crate) enum AuditCommand {
@@ -41,6 +51,10 @@ pub(crate) enum AuditCommand {
     Verify(VerifyAuditArgs),
     /// Set how long events are retained.
     Retain(RetainAuditArgs),
+    /// Move older events to the backup target, where `list`, `export` and `verify` still find them.
+    Archive(ArchiveAuditArgs),
+    /// Show the size of every audit log, and the state of its archive.
+    Status,
     /// Erase the content of an event. Its number and time are kept, and the chain remains valid.
     Erase(EraseAuditArgs),
 }
@@ -138,6 +152,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: AuditCommand) -> Re
         AuditCommand::Export(args) => export(operator, args).await,
         AuditCommand::Verify(args) => verify::run(operator, args).await,
         AuditCommand::Retain(args) => set_retention(operator, args).await,
+        AuditCommand::Archive(args) => archive::set_archiving(operator, &args).await,
+        AuditCommand::Status => archive::show_status(operator).await,
         AuditCommand::Erase(args) => erase(operator, args).await,
     }
 }
@@ -218,5 +234,15 @@ async fn erase(operator: &OperatorContext, args: EraseAuditArgs) -> Result<(), C
     let not_found = not_found_error(&format!("event {number} in this chain"), "audit list");
     operator.confirm_listed(&args.confirmation, lookup, "events", is_target, not_found, &question).await?;
     operator.call(args.chain.build_call(&ERASE_EVENT, &ERASE_REALM_EVENT, &[&number.to_string()])).await?;
+    let started = Instant::now();
+    while is_true(&args.chain.fetch_page(operator, u64::MAX, 1).await?, "has_pending_erasures") {
+        if started.elapsed() >= ERASURE_TIMEOUT {
+            return Err(CliError::Aborted(format!(
+                "event {number} is hidden, but erased content is still in the archive; the cluster keeps trying to \
+                 remove it, and `woadctl audit status` shows any failure"
+            )));
+        }
+        sleep(POLL_INTERVAL).await;
+    }
     operator.output.print(&json!({ "erased": number }), |_| format!("event {number} is erased\n"))
 }

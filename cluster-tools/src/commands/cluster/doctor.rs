@@ -8,6 +8,7 @@ use woad_admin_api::cluster::STATUS;
 use super::verify::describe_disagreement;
 use super::{OperatorContext, count_voters};
 use crate::admin::ApiCall;
+use crate::commands::audit;
 use crate::error::CliError;
 use crate::table::{array_field, format_cell};
 use crate::units::DAY_MS;
@@ -85,6 +86,7 @@ pub(in crate::commands) fn collect_findings(status: &Value, now_ms: u64) -> Vec<
         let (realm, problem) = (format_cell(restore, "realm"), restore.get("problem")?.as_str()?);
         Some(format!("realm {realm} is out of service, because its restore waits until this is resolved: {problem}"))
     }));
+    out.extend(array_field(status, "audit_chains").iter().flat_map(audit::list_findings));
     out.extend(array_field(status, "without_certificates").iter().map(|entry| {
         let [realm, port, remedy] = ["realm", "port", "remedy"].map(|name| format_cell(entry, name));
         format!(

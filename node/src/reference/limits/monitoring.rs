@@ -60,6 +60,16 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
             "each event is deleted individually when the log entry is applied",
         ),
         (
+            "Audit events per archived part",
+            audit::archive::MAX_PART_EVENTS.to_string(),
+            "a part is read and rewritten as a whole",
+        ),
+        (
+            "Stored events of one audit log from which `cluster doctor` advises archiving",
+            audit::archive::LARGE_CHAIN_EVENTS.to_string(),
+            "every node, snapshot and backup holds them",
+        ),
+        (
             "Maximum retention of audit events",
             format!("{} days", audit::MAX_KEEP_DAYS),
             "anything longer is effectively indefinite",

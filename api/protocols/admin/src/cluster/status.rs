@@ -8,6 +8,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::backup::BackupStatus;
 use woad_http::Problem;
+use woad_identity::events::audit::archive::{self, AuditChainStatus};
 use woad_identity::realms::realm::{self, HostName, Realms};
 use woad_identity::restore;
 
@@ -146,6 +147,9 @@ pub(crate) struct ClusterStatusView {
     /// The realms that are being restored; omitted if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     realm_restores: Vec<woad_admin_api::realm_restore::RealmRestoreStatus>,
+    /// The audit chains that are too large, or whose archive needs attention; omitted if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    audit_chains: Vec<AuditChainStatus>,
     /// The status of scheduled backups; null if there is no schedule or its status is not known yet.
     backups: Option<BackupStatus>,
 }
@@ -185,6 +189,9 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatusView>, Pro
     let overdue_purges = call.read_at(Freshness::Local, |view| Ok(list_overdue_purges(view)?)).await;
     let restores =
         call.read_at(Freshness::Local, |view| Ok(crate::realm_restore::list_running(view, &call.caller)?)).await;
+    let cluster_id = &status.cluster_id;
+    let audit_chains =
+        call.read_at(Freshness::Local, |view| Ok(archive::list_chains(view, cluster_id, &call.caller)?)).await;
     let members = status.members.into_iter().map(|member| ClusterMemberView {
         id: member.id.0,
         peer_address: member.peer_address,
@@ -235,6 +242,7 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatusView>, Pro
         unreachable_certificate_logins: without_certificates.unwrap_or_default(),
         overdue_purges: overdue_purges.unwrap_or_default(),
         realm_restores: restores.unwrap_or_default(),
+        audit_chains: audit_chains.into_iter().flatten().filter(AuditChainStatus::needs_attention).collect(),
         backups: call.node()?.backups.as_ref().and_then(|backups| backups.status()),
     }))
 }

@@ -48,18 +48,28 @@ fn csv_row(
     ]))
 }
 
+/// Joins the rows of a batch. After the last one, a further row says if older events are archived.
+fn format_batch(batch: &EventBatch<String>) -> String {
+    let mut text = batch.rows.concat();
+    if batch.has_archived {
+        text.push_str(&csv::format_row(["PARTIAL: older events are archived"]));
+    }
+    text
+}
+
 /// Streams all events that match the filter.
 pub(super) async fn download(request: AuthenticatedRequest, filter: AuditFilterForm) -> Result<Response, PageError> {
     // Read the first batch now, so that a storage failure yields an error page instead of a broken file.
-    let EventBatch { rows, next } = scan_events(&request, &filter, None, BATCH_SIZE, csv_row).await?;
+    let first_batch = scan_events(&request, &filter, None, BATCH_SIZE, csv_row).await?;
+    let next = first_batch.next;
     let rest = stream::try_unfold((request, filter, next), |(request, filter, next)| async move {
         if next.is_none() {
             return Ok(None);
         }
         let found = scan_events(&request, &filter, next, BATCH_SIZE, csv_row).await;
-        let EventBatch { rows, next } = found.map_err(|_| io::Error::other("the store is unavailable"))?;
-        Ok(Some((rows.concat(), (request, filter, next))))
+        let batch = found.map_err(|_| io::Error::other("the store is unavailable"))?;
+        Ok(Some((format_batch(&batch), (request, filter, batch.next))))
     });
-    let first = stream::once(ready(Ok::<_, io::Error>(csv::format_header(CSV_HEADERS) + &rows.concat())));
+    let first = stream::once(ready(Ok::<_, io::Error>(csv::format_header(CSV_HEADERS) + &format_batch(&first_batch))));
     Ok(csv::download("history", Body::from_stream(first.chain(rest))))
 }

@@ -202,6 +202,7 @@ pub(super) const EVENT_MESSAGES: &[(&str, &str, &[MessageArg])] = &[
     ("vo.import_signer", "audit-vo-import-signer", &[Text("")]),
     ("vo.switch_signer", "audit-vo-switch-signer", &[Text("")]),
     ("audit.retain", "audit-audit-retain", &[]),
+    ("audit.archive", "audit-audit-archive", &[]),
     ("audit.erase", "audit-audit-erase", &[]),
     ("message.retry", "audit-message-retry", &[]),
     ("message.drop", "audit-message-drop", &[]),

@@ -14,6 +14,8 @@ use super::formatter::{EventFormatter, parse_body};
 pub(super) struct EventBatch<T> {
     pub(super) rows: Vec<T>,
     pub(super) next: Option<u64>,
+    /// Whether this is the last batch and older events are archived. The console does not search those.
+    pub(super) has_archived: bool,
 }
 
 /// Runs one scan for at most `limit` matching events. `row` maps each, given the formatter, the event and its body.
@@ -29,7 +31,11 @@ pub(super) async fn scan_events<T: Send>(
         let formatter = EventFormatter { reader, lang: request.lang(), viewer: request.user_id() };
         let batch = reader.audit_events(&filter.to_search(before, limit))?;
         let rows = batch.events.iter().map(|event| row(&formatter, event, parse_body(event).as_ref()));
-        Ok(EventBatch { rows: rows.collect::<Result<_, _>>()?, next: batch.next })
+        Ok(EventBatch {
+            rows: rows.collect::<Result<_, _>>()?,
+            next: batch.next,
+            has_archived: batch.archived.is_some(),
+        })
     };
     request.read(read_batch).await
 }

@@ -19,7 +19,7 @@ use super::export;
 use super::filter::{AuditFilterForm, KIND, SIGN_INS, build_inputs};
 use super::rejections::{REJECTION_EVENT, RejectedAttempts};
 use super::row::AuditEventRow;
-use super::scan::scan_events;
+use super::scan::{EventBatch, scan_events};
 use crate::picker;
 
 /// The maximum number of scans for one page.
@@ -49,6 +49,8 @@ struct AuditLogPage {
     rows: Vec<AuditEventRow>,
     /// The message to show if the search found nothing.
     empty_message: Option<String>,
+    /// Whether this is the last page and older events are archived.
+    has_archived: bool,
     paging: Pagination,
 }
 
@@ -57,8 +59,9 @@ async fn load_rows(
     request: &AuthenticatedRequest,
     filter: &AuditFilterForm,
     page_size: usize,
-) -> Result<(Vec<AuditEventRow>, Option<u64>), PageError> {
+) -> Result<EventBatch<AuditEventRow>, PageError> {
     let mut rows = Vec::new();
+    let mut has_archived = false;
     let mut next = request.query_param("after").parse().ok();
     for _ in 0..MAX_SCANS {
         let batch = scan_events(request, filter, next, page_size - rows.len(), |formatter, event, body| {
@@ -74,16 +77,17 @@ async fn load_rows(
         .await?;
         for (number, event_rows) in batch.rows {
             if !rows.is_empty() && rows.len() + event_rows.len() > page_size {
-                return Ok((rows, Some(number + 1)));
+                return Ok(EventBatch { rows, next: Some(number + 1), has_archived: false });
             }
             rows.extend(event_rows);
         }
         next = batch.next;
+        has_archived = batch.has_archived;
         if next.is_none() || rows.len() >= page_size {
             break;
         }
     }
-    Ok((rows, next))
+    Ok(EventBatch { rows, next, has_archived })
 }
 
 /// Renders one page of the audit log, or returns all matching events as CSV.
@@ -103,8 +107,11 @@ async fn render(
 ) -> Result<Response, PageError> {
     let lang = request.lang();
     let call = &request.page.call;
-    let (rows, next) =
-        if filter.errors.is_empty() { load_rows(request, filter, max_rows).await? } else { (Vec::new(), None) };
+    let EventBatch { rows, next, has_archived } = if filter.errors.is_empty() {
+        load_rows(request, filter, max_rows).await?
+    } else {
+        EventBatch { rows: Vec::new(), next: None, has_archived: false }
+    };
     let mut inputs = build_inputs(lang, request);
     let is_filtered = inputs.iter().any(|input| !input.value.is_empty());
     picker::populate(request, &mut inputs).await?;
@@ -126,6 +133,7 @@ async fn render(
         paging: if rows.is_empty() { paging } else { paging.with_sizes(call, rows.len()).with_csv(call) },
         errors: filter.errors.clone(),
         empty_message,
+        has_archived,
         rows,
     };
     Ok(page::render_console(StatusCode::OK, &template))

@@ -111,11 +111,11 @@ async fn check_health(copy: &RestoredCopy) -> Result<String, CliError> {
 }
 
 /// Removes from a status the findings that matter for a running cluster but never for a copy: too few voters, custody
-/// of the bundle, held end times, reverted restrictions, overdue purges and backups.
+/// of the bundle, held end times, reverted restrictions, overdue purges, audit archives and backups.
 fn without_operational_findings(mut status: Value) -> Value {
     if let Some(status) = status.as_object_mut() {
         status.retain(|name, _| {
-            !["members", "held_end_dates", "reverted_restrictions", "overdue_purges", "realm_restores"]
+            !["members", "held_end_dates", "reverted_restrictions", "overdue_purges", "realm_restores", "audit_chains"]
                 .contains(&name.as_str())
                 && !name.starts_with("backup")
         });
