@@ -104,6 +104,9 @@ pub enum RestoreCommandError {
          with one from another cluster, delete and purge it first"
     )]
     OtherBundle(RealmId),
+    /// A part of the realm's audit archive cannot be read.
+    #[error(transparent)]
+    Archive(#[from] crate::audit_archive::ArchiveError),
     /// A request to the running node failed.
     #[error(transparent)]
     Node(#[from] realm::NodeError),

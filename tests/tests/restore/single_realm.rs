@@ -127,6 +127,11 @@ async fn move_to_second_cluster(source: &mut Cluster, dir: &Path, tenant: &Tenan
     expect_outcome(start_restore(destination.node(0)?, dir, &options)?, false, "is still in service").await?;
     let load = LoadGenerator::start(&tenant.scim, &tenant.endpoints, 10);
     load.wait_for_progress(5).await?;
+    let has_parts = async || {
+        let chains = source.node(0).ok()?.admin.get_json("/v1/cluster/audit/chains").await.ok()?;
+        chains["chains"].as_array()?.iter().any(|chain| chain["parts"].as_u64() > Some(0)).then_some(())
+    };
+    eventually("a part of the audit log is archived", timeout(), has_parts).await?;
     woadctl_ok(source.node(0)?, &["realm", "delete", id, "--yes"]).await?;
     let created = load.stop().await;
     woadctl_ok(source.node(0)?, &["backup", "create"]).await?;
@@ -150,6 +155,9 @@ async fn move_to_second_cluster(source: &mut Cluster, dir: &Path, tenant: &Tenan
     let existing = tenant.list_user_names(destination.node(1)?).await?;
     ensure!(created.iter().all(|user| existing.contains(&user.user_name)), "the move lost an acknowledged write");
     woadctl_ok(destination.node(2)?, &["audit", "verify", id]).await?;
+    let search = ["audit", "list", id, "--user", &tenant.user.id, "--event", "user.create"];
+    let found = woadctl_ok(destination.node(2)?, &search).await?;
+    ensure!(found["events"].as_array().is_some_and(|events| events.len() == 1), "an archived event was lost: {found}");
     woadctl_ok(destination.node(2)?, &["cluster", "verify"]).await?;
     destination.assert_logs_clean()?;
     destination.stop().await?;
@@ -183,6 +191,8 @@ async fn one_realm_is_restored_and_one_is_moved_while_a_third_keeps_serving() ->
     }
     woadctl_ok(cluster.node(1)?, &["settings", "update", &format!("backup.to={from}"), "backup.ship_log=1s"]).await?;
     wait_for_new_backup(cluster.node(2)?, &[from], 0).await?;
+
+    woadctl_ok(cluster.node(1)?, &["audit", "archive", &moved.realm.id, "--after", "1s"]).await?;
 
     let started = SystemTime::now();
     let load = LoadGenerator::start(&third.scim, &third.endpoints, quick_or_full(5, 50));

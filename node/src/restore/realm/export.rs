@@ -1,9 +1,12 @@
 //! Applies a restore to a private copy of the realm, and uploads the result.
 
+use std::cell::Cell;
+
 use raft_store::env::{Env as _, SystemEnv};
 use raft_store::recovery::RebuiltState;
 use raft_store_core::{AbortError, View};
 use tokio::runtime::Handle;
+use woad_backup::BackupTarget;
 use woad_identity::restore::single_realm::{self, RealmExporter, RealmManifest, SourceStates};
 use woad_identity::restore::{IncarnationTag, RestoreInfo, RestorePlan};
 use woad_identity::tokens::token;
@@ -11,6 +14,7 @@ use woad_identity::{Caller, RealmId};
 
 use super::upload::RealmUpload;
 use super::workspace::Workspace;
+use crate::audit_archive::read_part;
 use crate::restore::rebuild_states::boxed_step;
 use crate::restore::{RestoreArgs, RestoreCommandError};
 
@@ -50,25 +54,33 @@ impl RealmExport<'_> {
         })?
     }
 
-    /// Uploads the restored realm and returns the manifest with which to commit it. Blocks the thread.
+    /// Uploads the restored realm and returns the manifest with which to commit it. Blocks the thread. The audit log is
+    /// included if the target with its archived parts is given.
     pub(super) fn upload(
         &self,
         workspace: &Workspace,
         upload: &RealmUpload,
-        includes_audit_log: bool,
+        archive_target: Option<&BackupTarget>,
     ) -> Result<RealmManifest, RestoreCommandError> {
         let rehearsed = self.plan.map(|plan| self.rehearse(workspace, plan)).transpose()?;
-        let (mut number, mut upload_error) = (0, None);
+        // The exporter can only be aborted, so the cause is kept here.
+        let failure = Cell::<Option<RestoreCommandError>>::new(None);
+        let abort = |error: RestoreCommandError| {
+            failure.set(Some(error));
+            AbortError::corrupt("export")
+        };
+        let mut numbers = 0..;
         let mut send = |batch: &[u8]| {
-            upload_error = Handle::current().block_on(upload.send_batch(number, batch)).err();
-            number += 1;
-            upload_error.as_ref().map_or(Ok(()), |_| Err(AbortError::corrupt("upload")))
+            let sending = upload.send_batch(numbers.next().unwrap_or(u32::MAX), batch);
+            Handle::current().block_on(sending).map_err(|error| abort(error.into()))
         };
         let mut export = |point: &View<'_>, restored: &View<'_>, last: &View<'_>| {
             let states = SourceStates::new(self.realm, point, restored, last)?;
             let mut exporter = RealmExporter::begin(self.realm, states, &mut send)?;
-            if includes_audit_log {
-                exporter.write_audit_log()?;
+            if let Some(target) = archive_target {
+                exporter.write_audit_log(|part| {
+                    Handle::current().block_on(read_part(target, part)).map_err(|error| abort(error.into()))
+                })?;
             }
             exporter.finish()
         };
@@ -76,8 +88,8 @@ impl RealmExport<'_> {
         let exported = self
             .point
             .view(|point| Ok(restored.view(|restored| Ok(self.last.view(|last| export(point, restored, last))))));
-        if let Some(error) = upload_error {
-            return Err(error.into());
+        if let Some(error) = failure.take() {
+            return Err(error);
         }
         Ok(RealmManifest {
             backup: self.backup.to_owned(),

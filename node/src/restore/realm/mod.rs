@@ -52,6 +52,7 @@ struct RealmRestore<'a> {
     mode: RestoreMode,
     node: NodeClient,
     cluster_id: String,
+    target: &'a BackupTarget,
     backup: String,
     point: RebuiltState,
     /// The upload to cancel if the command is interrupted.
@@ -125,8 +126,18 @@ pub(super) async fn run(config: &Config, args: &RestoreArgs, realm: &RealmId) ->
         RestoreMode::Import | RestoreMode::Move => None,
     };
     let backup = replay.to_restore_point.backup.manifest.name.clone();
-    let restore =
-        RealmRestore { realm, args, mode, node, cluster_id, backup, point, current_upload, workspace: &workspace };
+    let restore = RealmRestore {
+        realm,
+        args,
+        mode,
+        node,
+        cluster_id,
+        target: &target,
+        backup,
+        point,
+        current_upload,
+        workspace: &workspace,
+    };
     let last = last.as_ref().unwrap_or(&restore.point);
     let plan = restore.build_plan(last)?;
     preview::write(&restore.export(last, plan.as_ref()), mode, &mut io::stdout()).map_err(stdout_error())?;
@@ -183,11 +194,11 @@ impl RealmRestore<'_> {
                 // The realm has changed since the preview, and no longer does.
                 let last = self.workspace.copy_running_state(&self.node, &self.cluster_id).await?;
                 let plan = self.build_plan(&last)?;
-                tokio::task::block_in_place(|| {
-                    self.export(&last, plan.as_ref()).upload(self.workspace, &upload, false)
-                })?
+                tokio::task::block_in_place(|| self.export(&last, plan.as_ref()).upload(self.workspace, &upload, None))?
             } else {
-                tokio::task::block_in_place(|| self.export(last, plan).upload(self.workspace, &upload, true))?
+                tokio::task::block_in_place(|| {
+                    self.export(last, plan).upload(self.workspace, &upload, Some(self.target))
+                })?
             };
             uploads += 1;
             match upload.commit(&manifest).await {

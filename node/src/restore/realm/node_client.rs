@@ -93,7 +93,7 @@ impl NodeClient {
 
     /// Sends a request and parses its JSON response.
     pub(super) async fn call<T: DeserializeOwned>(&self, request: &NodeRequest) -> Result<T, NodeError> {
-        self.with_retries(async || {
+        self.with_retries(|| async {
             let body = self.send(request).await?.collect().await.map_err(|error| self.unavailable(&error))?;
             serde_json::from_slice(&body.to_bytes()).map_err(|error| self.unavailable(&error))
         })
@@ -102,14 +102,17 @@ impl NodeClient {
 
     /// Sends a request and returns the body of its response as a stream.
     pub(super) async fn stream(&self, request: &NodeRequest) -> Result<Incoming, NodeError> {
-        self.with_retries(async || self.send(request).await).await
+        self.with_retries(|| self.send(request)).await
     }
 
     pub(super) fn unavailable(&self, reason: &dyn std::fmt::Display) -> NodeError {
         NodeError::Unavailable { socket: self.socket.display().to_string(), reason: reason.to_string() }
     }
 
-    async fn with_retries<T>(&self, attempt: impl AsyncFn() -> Result<T, NodeError>) -> Result<T, NodeError> {
+    async fn with_retries<T, F>(&self, attempt: impl Fn() -> F) -> Result<T, NodeError>
+    where
+        F: Future<Output = Result<T, NodeError>>,
+    {
         let started = Instant::now();
         loop {
             match attempt().await {

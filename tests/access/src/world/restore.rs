@@ -76,7 +76,7 @@ impl World {
             let mut exporter =
                 RealmExporter::begin(&realm, SourceStates::new(&realm, point, restored, last)?, &mut upload)?;
             if is_move {
-                exporter.write_audit_log()?;
+                exporter.write_audit_log(|_| unreachable!("nothing is archived"))?;
             }
             exporter.finish()
         };

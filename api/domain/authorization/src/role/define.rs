@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Read, Row as _, Tx};
+use raft_store_core::{Row as _, Tx};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;

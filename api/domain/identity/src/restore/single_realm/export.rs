@@ -2,14 +2,17 @@
 
 use prost::Message as _;
 use raft_store_core::audit::{ChainHead, StoredEvent};
-use raft_store_core::{AbortError, Key as _, Marker as _, MarkerId, Read as _, View};
+use raft_store_core::{AbortError, AuditChain, Key as _, Marker as _, MarkerId, Read as _, Table as _, View};
 use zeroize::Zeroizing;
 
 use super::batch::{Batch, BatchItem, ExportedMarker, ExportedRecord, ItemKind, NumberedValue, RealmManifest};
 use super::rule::{Placement, realm_tables};
+use crate::events::audit::archive::{self, OpenedPart, PartContent};
+use crate::events::audit::{RedactedEvent, RedactedEvents};
 use crate::ids::RealmId;
 use crate::realms::realm::{self, Realm, Realms};
 use crate::restore::deleted_realms::find_in_last_state;
+use crate::restore::table_lifecycle::TableLifecycle;
 use crate::tables::MARKER_IDS;
 use crate::users::user::{UserNotBefore, Users};
 
@@ -81,15 +84,33 @@ impl<'a, 's> RealmExporter<'a, 's> {
         Ok(exporter)
     }
 
-    /// Exports the audit log of the last known state.
+    /// Exports the audit log of the last known state. Its archived events return to the store, because their objects
+    /// belong to the source cluster; `read_part` downloads them.
     ///
     /// # Errors
-    /// When storage fails, or the sink does.
-    pub fn write_audit_log(&mut self) -> Result<(), AbortError> {
+    /// When storage fails, or the sink or `read_part` does.
+    pub fn write_audit_log(
+        &mut self,
+        mut read_part: impl FnMut(&OpenedPart) -> Result<PartContent, AbortError>,
+    ) -> Result<(), AbortError> {
         let last = self.states.last;
-        let base = last.audit_base(self.realm.as_str())?.head;
-        self.write_audit_base(base)?;
-        for_each_event(last, self.realm, base.count, |event| self.write_audit_event(&event))?;
+        let (base, parts) = archive::list_parts(last, &AuditChain::Realm(self.realm.to_string()))?;
+        let last_pruned = last.audit_base(self.realm.as_str())?.head.count;
+        self.write_audit_base(base.head)?;
+        for part in &parts {
+            let PartContent { events, mut redacted } = read_part(part)?;
+            // The store may still have the newest part's events.
+            for event in events.iter().filter(|event| event.number <= last_pruned) {
+                self.write_audit_event(event)?;
+                if let Some(body) = redacted.remove(&event.number) {
+                    let (key, fields) =
+                        ((self.realm.to_string(), event.number).to_bytes(), RedactedEvent { body }.encode_to_vec());
+                    let table = RedactedEvents::ID.0.into();
+                    self.write(ItemKind::Record(ExportedRecord { table, key, fields, secrets: Vec::new() }))?;
+                }
+            }
+        }
+        for_each_event(last, self.realm, last_pruned, |event| self.write_audit_event(&event))?;
         self.write_tables(last, &[Placement::WithAuditLog])
     }
 
@@ -133,7 +154,7 @@ impl<'a, 's> RealmExporter<'a, 's> {
 
     fn write_tables(&mut self, view: &View<'_>, placements: &[Placement]) -> Result<(), AbortError> {
         let (states, realm) = (self.states, self.realm);
-        for table in realm_tables().map(|table| table.transfer()) {
+        for table in realm_tables().map(TableLifecycle::transfer) {
             if placements.contains(&table.placement()) {
                 table
                     .export(&states, view, realm, &mut |record: ExportedRecord| self.write(ItemKind::Record(record)))?;

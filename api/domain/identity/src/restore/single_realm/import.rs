@@ -147,7 +147,7 @@ fn import_item(tx: &mut Tx<'_>, realm: &RealmId, item: &ItemKind) -> Result<Resu
     let chain = || AuditChain::Realm(realm.to_string());
     match item {
         ItemKind::Marker(marker) => {
-            tx.import_marker(MarkerId(marker.id.try_into().map_err(|_| corrupt())?), &marker.key)?
+            tx.import_marker(MarkerId(marker.id.try_into().map_err(|_| corrupt())?), &marker.key)?;
         }
         ItemKind::Record(record) => return find_table(record.table).ok_or_else(corrupt)?.import(tx, record),
         ItemKind::AuditBase(NumberedValue { number, value }) => {
@@ -160,7 +160,7 @@ fn import_item(tx: &mut Tx<'_>, realm: &RealmId, item: &ItemKind) -> Result<Resu
             tx.import_audit_base(&chain(), &ChainBase { head, checkpoint: checkpoint.into_bytes() })?;
         }
         ItemKind::AuditEvent(event) => {
-            tx.import_audit_event(&chain(), &StoredEvent::parse(event.number, &event.value)?)?
+            tx.import_audit_event(&chain(), &StoredEvent::parse(event.number, &event.value)?)?;
         }
         ItemKind::NewEvent(body) => tx.audit(&chain(), EncodedEvent(body.clone())),
     }

@@ -9,6 +9,7 @@ use super::rule::realm_tables;
 use crate::cluster_settings::LatestSettings;
 use crate::ids::RealmId;
 use crate::realms::realm::Realms;
+use crate::restore::table_lifecycle::TableLifecycle;
 use crate::tables::LIFECYCLES;
 
 /// A filter for the physical keys of a state.
@@ -28,7 +29,7 @@ impl RealmFilter {
         Self {
             prefix: realm.to_bytes(),
             tables: realm_tables().chain(others()).map(|table| table.id().0).collect(),
-            indexes: realm_tables().chain(others()).flat_map(|table| table.indexes()).map(|index| index.0).collect(),
+            indexes: realm_tables().chain(others()).flat_map(TableLifecycle::indexes).map(|index| index.0).collect(),
         }
     }
 

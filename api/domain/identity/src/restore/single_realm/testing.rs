@@ -43,7 +43,7 @@ pub(super) fn export(
             let mut exporter =
                 RealmExporter::begin(&realm, SourceStates::new(&realm, point, restored, last)?, &mut sink)?;
             if includes_audit_log {
-                exporter.write_audit_log()?;
+                exporter.write_audit_log(|_| unreachable!("nothing is archived"))?;
             }
             exporter.finish()
         })

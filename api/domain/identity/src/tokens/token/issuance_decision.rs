@@ -335,7 +335,6 @@ pub(super) fn decide_with(
     }
     // A token must not outlive any role that it contains, or the access that it was issued for.
     let seconds_left = roles.seconds_left(read.now()).min(seconds_until(evaluation.access_expiry, read.now()));
-    let nbf = evaluation.profile.has_nbf(settings.include_nbf);
     Ok(Ok(TokenPermit {
         issuer: settings.issuer.clone(),
         client: request.client.client_id().clone(),
@@ -349,7 +348,7 @@ pub(super) fn decide_with(
         custom_claims,
         lifetime: compute_lifetime(client, settings, request.expires_in).min(seconds_left),
         profile: evaluation.profile,
-        nbf_offset: nbf.then_some(settings.nbf_offset_seconds),
+        nbf_offset: evaluation.profile.has_nbf(settings.include_nbf).then_some(settings.nbf_offset_seconds),
         include_authn_info: settings.include_authn_info,
         id_token_lifetime: match client.id_token_validity_seconds {
             0 => settings.id_token_seconds.min(seconds_left),
