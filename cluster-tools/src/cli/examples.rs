@@ -59,6 +59,7 @@ pub(super) const EXAMPLES: &[&str] = &[
     "woadctl realm delete vo --keep-for 90d",
     "woadctl realm recover vo",
     "woadctl realm purge vo",
+    "woadctl realm cancel-restore vo",
     "woadctl client create --id job --name 'Nightly job' --scope 'openid storage.read:/'",
     "woadctl client create --name Wiki --grant-type authorization_code --redirect-uri https://w.example",
     "woadctl client create --name FTS --jwks fts-public.pem",

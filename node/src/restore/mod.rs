@@ -38,6 +38,7 @@ use crate::store::StoreOptions;
 
 pub use args::RestoreArgs;
 pub use drill::run as run_drill;
+pub use realm::NodeError;
 use report::ReportFile;
 use scrub::ScrubRun;
 
