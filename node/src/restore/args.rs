@@ -10,6 +10,7 @@ use super::parse_restore_point::{RestorePoint, parse_restore_point};
 
 /// The backup to restore, the restore point, and further options.
 #[derive(Clone, Debug, Args)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a command-line flag")]
 pub struct RestoreArgs {
     /// The backup target: a directory, or `s3://BUCKET/PREFIX`.
     #[arg(long, value_name = "TARGET", value_parser = parse_address)]

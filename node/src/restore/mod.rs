@@ -99,6 +99,12 @@ pub enum RestoreCommandError {
     /// The running cluster already has the realm that is to be moved.
     #[error("this cluster already has a realm {0}; to replace it with the moved one, delete and purge it first")]
     RealmExists(RealmId),
+    /// The running cluster has served the realm since the backup.
+    #[error(
+        "realm {0} was in service in this cluster after the last saved change, so a move would undo its revocations. \
+         Use a newer backup, or omit --move"
+    )]
+    OutdatedMove(RealmId),
     /// The bundle does not decrypt the running cluster's state.
     #[error(
         "this cluster has a realm {0}, so --bundle must be this cluster's latest recovery bundle. To replace the realm \

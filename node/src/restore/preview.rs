@@ -118,6 +118,13 @@ pub(super) fn write_changes(plan: &RestorePlan, args: &RestoreArgs, out: &mut im
     if !plan.reverted_restrictions.is_empty() {
         write_reverted(&plan.reverted_restrictions, if args.list_all { usize::MAX } else { MAX_LISTED }, out)?;
     }
+    for realm in &plan.realms_with_missing_events {
+        writeln!(
+            out,
+            "\nWarning: some later audit events of realm {realm} are archived or pruned. Their revocations are reapplied \
+             without their authors, and a woadctl audit erase among them is not repeated."
+        )?;
+    }
     write_deleted_realms(&plan.deleted_realms, out)?;
     if !plan.held_deadlines.is_empty() {
         writeln!(out, "\nOn hold, because later changes are lost:")?;

@@ -1,6 +1,8 @@
 //! Three realms under load: one is restored to an earlier second and one is moved to a second cluster, with a leader
 //! killed during each. The third must not notice.
 
+#![expect(clippy::print_stdout, reason = "the test reports what it has measured")]
+
 use std::fs;
 use std::path::Path;
 use std::process::Stdio;
@@ -216,5 +218,30 @@ async fn one_realm_is_restored_and_one_is_moved_while_a_third_keeps_serving() ->
     woadctl_ok(cluster.node(0)?, &["audit", "verify", &restored.realm.id]).await?;
     woadctl_ok(cluster.node(0)?, &["cluster", "verify"]).await.context("the replicas differ")?;
     cluster.assert_logs_clean()?;
+    cluster.stop().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn realm_that_was_purged_after_its_backup_returns_as_deleted() -> Result<()> {
+    let dir = tempfile::TempDir::with_prefix("woad-single-realm-")?;
+    let dir = dir.path();
+    fs::create_dir(dir.join("tmp"))?;
+    let cluster = Cluster::start(ClusterSetup { nodes: 1, ..ClusterSetup::default() }).await?;
+    fs::write(dir.join("bundle.json"), &cluster.recovery_bundle)?;
+    let (node, realm) = (cluster.node(0)?, cluster.create_realm(0, json!({})).await?);
+    let robot = cluster.create_client(0, &realm, "robot").await?;
+    woadctl_ok(node, &["backup", "create", "--new", "--to", &dir.join("backups").to_string_lossy()]).await?;
+    woadctl_ok(node, &["realm", "delete", &realm.id, "--yes"]).await?;
+    woadctl_ok(node, &["realm", "purge", &realm.id, "--yes"]).await?;
+    let options = ["--realm", &realm.id, "--yes"];
+    expect_outcome(start_restore(node, dir, &options)?, false, "is being purged or restored").await?;
+    let is_gone = async || node.admin.get_json("/v1/realms").await.ok()?.get("deleted").is_none().then_some(());
+    eventually("the realm is purged", timeout(), is_gone).await?;
+
+    expect_outcome(start_restore(node, dir, &options)?, true, "Realm main is restored as deleted. To put").await?;
+    let listed = woadctl_ok(node, &["cluster", "reverted-restriction", "list"]).await?;
+    ensure!(listed.to_string().contains("all its tokens are revoked"), "{listed}");
+    woadctl_ok(node, &["realm", "recover", &realm.id]).await?;
+    node.https.obtain_token(&robot).await?;
     cluster.stop().await
 }

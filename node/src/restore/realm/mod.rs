@@ -1,6 +1,7 @@
 //! `woad restore --realm`: restores one realm into the running cluster, or moves it there from another cluster.
 
 mod export;
+mod later_deletion;
 mod node_client;
 mod preview;
 mod upload;
@@ -13,10 +14,12 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use raft_store::recovery::RebuiltState;
+use raft_store_core::View;
 use serde_json::Value;
 use woad_admin_api::{EmptyBody, cluster, realm};
 use woad_backup::{BackupTarget, CredentialsFile};
 use woad_identity::RealmId;
+use woad_identity::realms::realm::list_recoverable;
 use woad_identity::restore::single_realm::{check_movable, check_replaceable, check_restorable};
 use woad_identity::restore::{RestorePlan, revocations_since};
 
@@ -139,7 +142,10 @@ pub(super) async fn run(config: &Config, args: &RestoreArgs, realm: &RealmId) ->
         workspace: &workspace,
     };
     let last = last.as_ref().unwrap_or(&restore.point);
-    let plan = restore.build_plan(last)?;
+    let mut plan = restore.build_plan(last)?;
+    if mode != RestoreMode::Replace && restore.was_served_after(last).await? {
+        plan.as_mut().ok_or_else(|| RestoreCommandError::OutdatedMove(realm.clone()))?.assume_purged(realm);
+    }
     preview::write(&restore.export(last, plan.as_ref()), mode, &mut io::stdout()).map_err(stdout_error())?;
     if mode != RestoreMode::Replace {
         super::preview::write_newer_clusters(&catalogue, backups, Some(&restore.cluster_id), &mut io::stdout())
@@ -164,7 +170,7 @@ pub(super) async fn run(config: &Config, args: &RestoreArgs, realm: &RealmId) ->
 impl RealmRestore<'_> {
     /// Checks the last known state and compares it with the restore point. Returns `None` for a move.
     fn build_plan(&self, last: &RebuiltState) -> Result<Option<RestorePlan>, RestoreCommandError> {
-        let compare = |point: &raft_store_core::View<'_>, last: &raft_store_core::View<'_>| {
+        let compare = |point: &View<'_>, last: &View<'_>| {
             match self.mode {
                 RestoreMode::Move => return Ok(check_movable(last, self.realm)?.map(|()| None)?),
                 RestoreMode::Replace => check_replaceable(point, last, self.realm)??,
@@ -177,6 +183,19 @@ impl RealmRestore<'_> {
             Ok::<_, RestoreCommandError>(Some(RestorePlan::new(point, last, revocations)?))
         };
         tokio::task::block_in_place(|| self.point.view(|point| Ok(last.view(|last| Ok(compare(point, last))))))??
+    }
+
+    /// Returns whether the running cluster has had the realm in service after the last known state.
+    async fn was_served_after(&self, last: &RebuiltState) -> Result<bool, RestoreCommandError> {
+        let load_issuer = |view: &View<'_>| {
+            Ok(list_recoverable(view)?
+                .into_iter()
+                .find(|stored| stored.key == *self.realm)
+                .map(|stored| stored.row.issuer))
+        };
+        // A realm that is missing there already counts as purged.
+        let Some(issuer) = last.view(load_issuer)? else { return Ok(false) };
+        Ok(later_deletion::was_deleted_after(&self.node, self.realm, &issuer, last.position().1).await?)
     }
 
     fn export<'a>(&'a self, last: &'a RebuiltState, plan: Option<&'a RestorePlan>) -> RealmExport<'a> {

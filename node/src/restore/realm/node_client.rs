@@ -69,9 +69,10 @@ impl NodeRequest {
         }
     }
 
-    /// Adds the only query parameter. Its value must need no encoding.
+    /// Adds a query parameter. Its value must need no encoding.
     pub(super) fn with_query(self, name: &str, value: &str) -> Self {
-        Self { path: format!("{}?{name}={value}", self.path), ..self }
+        let separator = if self.path.contains('?') { '&' } else { '?' };
+        Self { path: format!("{}{separator}{name}={value}", self.path), ..self }
     }
 }
 

@@ -7,7 +7,7 @@ use super::collect_revocations::{RawAuditEvent, collect_revocations};
 use super::deleted_realms::list_intact;
 use super::revocation::Revocations;
 use super::single_realm::{is_event_undone, list_reapplied_events};
-use crate::events::audit;
+use crate::events::audit::{self, AuditEventBody};
 use crate::ids::RealmId;
 
 /// The number of audit events read at a time.
@@ -36,7 +36,12 @@ pub(super) fn load_events(
     let mut is_incomplete = kept_after > from;
     if let Ok(realm) = RealmId::parse(name) {
         let reapplied = list_reapplied_events(last, &realm)?;
-        events.retain(|event| !reapplied.iter().any(|numbers| numbers.contains(&event.number)));
+        // The revocation of all tokens is the restore's own, and has no original event.
+        let revokes_all = |event: &StoredEvent| {
+            serde_json::from_slice::<AuditEventBody<'_>>(&event.body)
+                .is_ok_and(|body| body.event_name == "realm.end_tokens")
+        };
+        events.retain(|event| !reapplied.iter().any(|numbers| numbers.contains(&event.number)) || revokes_all(event));
         is_incomplete |= is_event_undone(last, &realm, from)?;
     }
     Ok((events, is_incomplete))

@@ -8,6 +8,7 @@ use super::reapply::reapply_revocation_with;
 use super::restriction::{self, Restriction, StateComparison};
 use super::revocation::Revocations;
 use super::table_lifecycle::{RestoreAction, RestoreStep};
+use crate::ids::RealmId;
 use crate::realms::realm;
 use crate::tables::LIFECYCLES;
 
@@ -35,6 +36,8 @@ pub struct RestorePlan {
     pub invalidated_tables: Vec<&'static str>,
     /// The realms that are restored as deleted.
     pub deleted_realms: Vec<DeletedRealm>,
+    /// The realms of which some audit events after the restore point have been archived or pruned.
+    pub realms_with_missing_events: Vec<RealmId>,
     hold_steps: Vec<RestoreStep<'static>>,
 }
 
@@ -85,6 +88,12 @@ impl RestorePlan {
             }
         }
         drop(comparison);
+        let mut realms_with_missing_events = Vec::new();
+        for intact in deleted_realms::list_intact(restore_point, last)? {
+            if last.audit_base(intact.key.as_str())?.head.count > restore_point.audit_head(intact.key.as_str())?.count {
+                realms_with_missing_events.push(intact.key);
+            }
+        }
         Ok(Self {
             revocations,
             reverted_restrictions,
@@ -92,8 +101,19 @@ impl RestorePlan {
             kept_latest_tables,
             invalidated_tables,
             deleted_realms,
+            realms_with_missing_events,
             hold_steps,
         })
+    }
+
+    /// Treats a realm as purged after the restore point, although the last state does not show that.
+    pub fn assume_purged(&mut self, id: &RealmId) {
+        let purged = DeletedRealm { id: id.clone(), was_purged: true };
+        if !self.deleted_realms.contains(&purged) {
+            self.deleted_realms.retain(|deleted| deleted.id != *id);
+            self.reverted_restrictions.extend(purged.to_restriction());
+            self.deleted_realms.push(purged);
+        }
     }
 
     /// Returns the transactions of the restored cluster, in order. The cluster level must be

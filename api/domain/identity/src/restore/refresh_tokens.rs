@@ -69,9 +69,13 @@ fn tokens_revoked_at(read: &impl Read, key: &FamilyKey) -> Result<Option<Revisio
 pub fn copy_refresh_families(tx: &mut Tx<'_>, last: &impl Read, step: &[FamilyKey]) -> Result<usize, AbortError> {
     let mut copied = 0;
     for key in step {
-        let (Some(_), Some(family)) = (tx.get::<RefreshFamilies>(key)?, last.get::<RefreshFamilies>(key)?) else {
+        let (Some(own), Some(mut family)) = (tx.get::<RefreshFamilies>(key)?, last.get::<RefreshFamilies>(key)?) else {
             continue;
         };
+        // A restore of the realm alone has given the grant a revision that this restore does not retain.
+        if let Some(grant) = &mut family.row.grant {
+            grant.created_revision = own.row.grant()?.created_revision;
+        }
         let last_revoked = tokens_revoked_at(last, key)?;
         if last_revoked.is_some() && last_revoked != tokens_revoked_at(tx, key)? {
             token::revoke_grant_tokens(tx, &key.0, key.1)?;

@@ -92,7 +92,8 @@ pub fn erase_again(tx: &mut Tx<'_>, reapplied: &ReappliedErasure) -> Result<(), 
                 build_record(tx, realm, id, &account.as_ref().map(|account| account.row.clone()).unwrap_or_default())?
                     .traces
             }
-            None => None,
+            // An unfinished erasure continues, because the restore of a single realm keeps the audit log.
+            None => record.traces.clone(),
         };
         let done_ms = if traces.is_some() { 0 } else { record.done_ms.max(record.erased_ms) };
         let row = ErasedUser { traces, done_ms, removed: Vec::new(), ..record.clone() };

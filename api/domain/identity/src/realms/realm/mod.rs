@@ -17,6 +17,7 @@ mod profile_fields;
 mod purge;
 mod record;
 mod registration_mode;
+mod restore_mark;
 mod restore_state;
 mod scim_include;
 pub mod secrets;
@@ -61,7 +62,8 @@ pub use record::{
     AllRealms, PreviousIssuer, Realm, RealmByHost, RealmByIssuer, RealmDeletion, RealmNotBefore, RealmSettings, Realms,
 };
 pub use registration_mode::RegistrationMode;
-pub use restore_state::{RestoreMark, RestoreStage, is_host_restoring, token_revision};
+pub use restore_mark::{RestoreMark, RestoreStage};
+pub use restore_state::{is_host_restoring, token_revision};
 pub(crate) use restore_state::{keep_token_revisions, set_restore_stage};
 pub use scim_include::{InvalidScimIncludeError, ScimInclude};
 pub use set_issuer::{

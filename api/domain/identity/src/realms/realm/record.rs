@@ -7,7 +7,7 @@ use raft_store_core::{
 use super::client_registration_policy::ClientRegistrationPolicy;
 use super::mfa_requirement::MfaRequirement;
 use super::registration_mode::RegistrationMode;
-use super::restore_state::{RestoreMark, RestoreStage};
+use super::restore_mark::{RestoreMark, RestoreStage};
 use super::scim_include::ScimInclude;
 use super::setting_type::SettingType;
 use crate::clients::client::IdTokenAlg;

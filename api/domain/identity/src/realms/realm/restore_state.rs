@@ -1,5 +1,4 @@
-//! The parts of a realm's record that describe its own [restore](crate::restore::single_realm): the stage of a running
-//! one, and the mark that the latest one has left.
+//! The effects of a realm's own [restore](crate::restore::single_realm) on its service and on its tokens.
 //!
 //! A token's `jti` and the revocation list carry *token revisions*: the cluster's revisions plus the realm's offset. A
 //! restore chooses an offset above every token revision that the realm has used, in whichever cluster. All earlier
@@ -9,46 +8,13 @@ use raft_store_core::{AbortError, Read, Revision, StoredRecord, Timestamp, Tx};
 
 use super::host::HostName;
 use super::record::{Realm, RealmByHost, Realms};
+use super::restore_mark::{RestoreMark, RestoreStage};
 use crate::ids::RealmId;
 use crate::restore::{INCARNATION_SHIFT, incarnation_of};
 use crate::tokens::token::Jti;
 
 /// The position of a mark's tag in the random part of a `jti`. It follows the tag of the cluster's incarnation.
 const TAG_RANGE: std::ops::Range<usize> = 4..8;
-
-/// The effect of a running restore on a realm. The numbers are stored.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, prost::Enumeration)]
-pub enum RestoreStage {
-    /// The realm is not being restored.
-    None = 0,
-    /// The realm is out of service, and its data is unchanged.
-    Paused = 1,
-    /// The realm is out of service, and any of its records may be missing.
-    Replacing = 2,
-}
-
-/// The result of a realm's latest restore or move. Times are cluster time in ms.
-#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
-pub struct RestoreMark {
-    /// The difference between the realm's token revisions and the cluster's revisions.
-    #[prost(uint64, tag = "1")]
-    pub revision_offset: u64,
-    /// The lowest token revision that is not revoked.
-    #[prost(uint64, tag = "2")]
-    pub first_revision: u64,
-    /// Random bytes in each `jti`, which distinguish restores of the same backup into different clusters.
-    #[prost(fixed32, tag = "3")]
-    pub tag: u32,
-    /// When the restore finished.
-    #[prost(uint64, tag = "4")]
-    pub restored_ms: u64,
-    /// When the realm was last imported into a cluster that did not have it; zero if it never was.
-    #[prost(uint64, tag = "5")]
-    pub arrived_ms: u64,
-    /// The number of the restore's last audit event. Events up to it may have the log indexes of another cluster.
-    #[prost(uint64, tag = "6")]
-    pub last_event: u64,
-}
 
 impl RestoreMark {
     /// Creates the mark of a restore at the cluster's revision `current`, for a realm whose tokens are known to have

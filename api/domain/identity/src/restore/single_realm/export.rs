@@ -2,7 +2,7 @@
 
 use prost::Message as _;
 use raft_store_core::audit::{ChainHead, StoredEvent};
-use raft_store_core::{AbortError, AuditChain, Key as _, Marker as _, MarkerId, Read as _, Table as _, View};
+use raft_store_core::{AbortError, AuditChain, Key, Marker as _, MarkerId, Read as _, Table as _, View};
 use zeroize::Zeroizing;
 
 use super::batch::{Batch, BatchItem, ExportedMarker, ExportedRecord, ItemKind, NumberedValue, RealmManifest};
@@ -139,16 +139,21 @@ impl<'a, 's> RealmExporter<'a, 's> {
     /// The users who were created after the restore point remain in the audit log. A marker lets them be erased from
     /// it, like deleted users.
     fn write_markers_of_lost_users(&mut self) -> Result<(), AbortError> {
+        let SourceStates { restored, last, .. } = self.states;
+        let marker_id = UserNotBefore::ID.0;
+        last.for_each_marker(marker_id..=marker_id, self.realm, |id, key| {
+            if restored.get::<Users>(&Key::from_bytes(key)?)?.is_none() { self.write_marker(id, key) } else { Ok(()) }
+        })?;
         let mut after = None;
         loop {
-            let mut page = self.states.last.scan::<Users>(self.realm, after.as_ref(), PAGE_SIZE)?;
+            let mut page = last.scan::<Users>(self.realm, after.as_ref(), PAGE_SIZE)?;
             for user in &page {
-                if self.states.restored.get::<Users>(&user.key)?.is_none() {
+                if restored.get::<Users>(&user.key)?.is_none() {
                     self.write_marker(UserNotBefore::ID, &user.key.to_bytes())?;
                 }
             }
-            let Some(last) = page.pop() else { return Ok(()) };
-            after = Some(last.key);
+            let Some(last_user) = page.pop() else { return Ok(()) };
+            after = Some(last_user.key);
         }
     }
 

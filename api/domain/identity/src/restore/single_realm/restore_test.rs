@@ -8,10 +8,11 @@ use crate::authentication::password;
 use crate::authentication::session::testing::{create_user, set_active};
 use crate::clients::client::ClientPatch;
 use crate::ids::{RealmId, UserId};
+use crate::lifecycle::erasure::{self, ErasedUsers};
 use crate::protocols::oauth::authorize::testing::{ANNA, BEN, FlowFixture, decode_claims};
 use crate::realms::realm;
-use crate::restore::revocations_since;
 use crate::restore::testing::{fork_restore_point, has_password, hash_password, is_active, restore, sync_operator};
+use crate::restore::{RevocationKind, revocations_since};
 use crate::testing::{TestRealm, key_pair, new_realm, root, vo};
 use crate::tokens::token;
 use crate::users::user::{self, UserNotBefore};
@@ -119,6 +120,58 @@ fn restore_to_a_point_that_an_earlier_restore_has_undone_revives_no_credential()
     restore_in_place(&later_point, cluster, None);
     assert!(exists(cluster, CARL) && !is_active(cluster, CARL) && !has_password(cluster, CARL, "stolen"));
     assert!(is_active(cluster, ANNA) && flow.refresh("web", &replaced).is_err());
+}
+
+#[test]
+fn refresh_tokens_survive_a_repeated_restore_and_a_later_restore_of_the_cluster() {
+    let mut flow = setup();
+    let first = flow.issue_refresh_token("web");
+    let point = fork_restore_point(&flow.fixture);
+    restore_in_place(&point, &flow.fixture, None);
+    restore_in_place(&point, &flow.fixture, None);
+    let second = flow.refresh("web", &first).unwrap();
+    flow.fixture = restore_cluster(&point, &flow.fixture);
+    flow.refresh("web", &second).unwrap();
+}
+
+#[test]
+fn revocation_of_all_tokens_by_a_restore_is_reapplied_by_the_next() {
+    let cluster = &setup().fixture;
+    let point = fork_restore_point(cluster);
+    let id = begin(cluster, true);
+    let restored = restore_cluster(&point, cluster);
+    restored.store.run(|tx| token::revoke_all(tx, &vo(), &crate::Caller::system())).unwrap();
+    upload_and_commit(cluster, &id, &export(&point, &restored, cluster, false)).unwrap();
+    cluster.advance_seconds(60);
+    assert!(run_steps(cluster, 1000));
+    let revocations = with_views(&point, cluster, revocations_since).unwrap();
+    assert_eq!(revocations.iter().map(|revocation| revocation.kind).collect::<Vec<_>>(), [RevocationKind::RealmTokens]);
+}
+
+#[test]
+fn unfinished_erasure_of_a_user_who_is_newer_than_the_point_continues() {
+    let cluster = &setup().fixture;
+    let point = fork_restore_point(cluster);
+    create_user(cluster, CARL, "carl", None);
+    let pseudonym = UserId([9; 16]);
+    cluster.transact(|tx| erasure::erase(tx, &vo(), CARL, pseudonym, &root())).unwrap();
+    restore_in_place(&point, cluster, None);
+    let record = cluster.store.with_view(|view| view.get::<ErasedUsers>(&(vo(), pseudonym))).unwrap().unwrap().row;
+    assert_eq!((record.done_ms, record.traces.unwrap().id), (0, CARL.0.to_vec()));
+}
+
+#[test]
+fn imported_realm_can_erase_a_user_who_was_created_and_deleted_after_the_point() {
+    let source = &setup().fixture;
+    let point = fork_restore_point(source);
+    create_user(source, CARL, "carl", None);
+    source.transact(|tx| user::delete(tx, &vo(), CARL, &root())).unwrap();
+    while source.store.run(|tx| user::purge_step(tx, &vo(), CARL)).unwrap() == user::PurgeProgress::More {}
+    let destination = empty_cluster(source);
+    let exported = export(&point, &restore_cluster(&point, source), source, true);
+    upload_and_commit(&destination, &begin(&destination, false), &exported).unwrap();
+    assert!(run_steps(&destination, 1000));
+    destination.transact(|tx| erasure::erase(tx, &vo(), CARL, UserId([9; 16]), &root())).unwrap();
 }
 
 #[test]

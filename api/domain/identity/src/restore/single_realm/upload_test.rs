@@ -149,8 +149,7 @@ fn every_stored_revision_has_been_considered() {
         .chain(["grant/record.rs", "consent/record.rs", "invitation/record.rs", "invitation/link.rs"]);
     // Only compared for equality with another token revision, or to detect a change.
     let opaque = ["app_role/record.rs", "schedule/record.rs", "workload/record.rs", "sync_state.rs"];
-    let not_imported =
-        ["session/record.rs", "pre_restore.rs", "restore_state.rs", "single_realm/record.rs", "batch.rs"];
+    let not_imported = ["session/record.rs", "pre_restore.rs", "restore_mark.rs", "single_realm/record.rs", "batch.rs"];
     let known: Vec<&str> = converted.chain(opaque).chain(not_imported).collect();
     let mut paths = vec![std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("src")];
     let mut found = 0;
