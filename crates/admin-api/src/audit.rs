@@ -22,6 +22,9 @@ pub struct SetArchivingRequest {
     pub after_seconds: Option<u32>,
 }
 
+/// The maximum number of pending erasures that a page of events lists.
+pub const MAX_PENDING_ERASURES: usize = 1000;
+
 endpoints! {
     /// List the size of each audit chain, and the state of its archive.
     CHAINS: Get "/v1/cluster/audit/chains" {"stale"};

@@ -19,7 +19,7 @@ async fn load_status(node: &Node) -> Option<Value> {
 }
 
 async fn wait_until_all_is_archived(node: &Node) -> Result<()> {
-    let is_archived = async || (load_status(node).await?["stored_events"] == 0).then_some(());
+    let is_archived = async || (load_status(node).await?.get("stored_events")?.as_u64()? == 0).then_some(());
     eventually("all events are archived", TIMEOUT, is_archived).await.map(drop)
 }
 
@@ -44,22 +44,28 @@ async fn erase_user_while_damaged(node: &Node, target: &Path, user: &TestUser) -
         fs::write(path, altered)?;
     }
     expect_failure(node, "audit verify main", "/realm-main/000000000001-")?;
+    let export = target.join("export.jsonl");
+    expect_failure(node, &format!("audit export main --out {}", export.display()), "was modified")?;
+    ensure!(!export.exists(), "an incomplete export was left behind");
     expect_failure(node, &format!("audit list main --user {}", user.id), "was modified")?;
 
     let path = format!("/v1/realms/main/users/{}?erase=true", user.id);
     let erasure = node.admin.send("DELETE", &path, "application/json", String::new().into()).await?.json()?;
-    let path = format!("/v1/realms/main/erasures/{}", erasure["id"].as_str().context("no erasure")?);
+    let path = format!("/v1/realms/main/erasures/{}", erasure.get("id").and_then(Value::as_str).context("no erasure")?);
     let is_reported = async || {
         let status = node.status().await.ok()?;
         status.pointer("/audit_chains/0/failures/0")?.as_str()?.contains("an erasure cannot be").then_some(())
     };
     eventually("the failure is reported", TIMEOUT, is_reported).await?;
-    ensure!(!node.admin.get_json(&path).await?["done_ms"].is_u64(), "the erasure has skipped a damaged part");
+    ensure!(
+        !node.admin.get_json(&path).await?.get("done_ms").is_some_and(Value::is_u64),
+        "the erasure has skipped a damaged part"
+    );
 
     for (path, content) in &objects {
         fs::write(path, content)?;
     }
-    let is_done = async || node.admin.get_json(&path).await.ok()?["done_ms"].as_u64();
+    let is_done = async || node.admin.get_json(&path).await.ok()?.get("done_ms")?.as_u64();
     eventually("the erasure is complete", TIMEOUT, is_done).await.map(drop)
 }
 
@@ -72,6 +78,10 @@ async fn archived_events_are_searched_verified_and_erased() -> Result<()> {
     let node = cluster.node(follower)?;
     let alice = TestUser::create(&node.admin, &realm, "alice").await?;
     let bob = TestUser::create(&node.admin, &realm, "bob").await?;
+    cluster.create_client(follower, &realm, "job").await?;
+    let configuration = tempfile::Builder::new().suffix(".yaml").tempfile()?;
+    fs::write(configuration.path(), woadctl(node, "config export main")?)?;
+    woadctl(node, "client update main job --name renamed")?;
     let original = list_events(node, "--limit 100")?;
 
     expect_failure(node, "audit archive main --after 1s", "backup.to")?;
@@ -88,6 +98,7 @@ async fn archived_events_are_searched_verified_and_erased() -> Result<()> {
     wait_until_all_is_archived(node).await?;
 
     ensure!(list_events(node, "--limit 100")?.starts_with(&original));
+    expect_failure(node, &format!("config apply main --file {}", configuration.path().display()), "manual changes")?;
     ensure!(list_events(node, "--user alice --event user.create")?.len() == 1);
     ensure!(woadctl(node, "audit verify main")?.contains("the chain is valid"));
     ensure!(woadctl(node, "audit export main --out -")?.contains(&alice.id));

@@ -399,7 +399,7 @@ fn encoding_of_the_audit_archive_is_stable() {
     record!(lines, archive::ArchivedParts, (text("vo"), 2), {
         first_event: 1, last_event: 2, first_ms: 3, last_ms: 4, base_digest: vec![5], base_checkpoint: vec![6],
         head_digest: vec![7], target: text("t"), credentials_file: text("f"), cluster: text("c"), object: text("o"),
-        bytes: 12, sealed_key: vec![13]
+        bytes: 12, sealed_key: vec![13], last_index: 14
     });
     record!(lines, archive::PartFilters, (text("vo"), 2), { bits: vec![1] });
     record!(lines, archive::ArchiveFailures, (text("vo"), text("j")), { message: text("m") });

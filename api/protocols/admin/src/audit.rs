@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
 use woad_admin_api::EmptyBody;
-use woad_admin_api::audit::SetRetentionRequest;
+use woad_admin_api::audit::{MAX_PENDING_ERASURES, SetRetentionRequest};
 use woad_http::Problem;
 use woad_identity::events::audit::{self, archive};
 
@@ -71,9 +71,10 @@ pub(crate) struct AuditEventPage {
     keys: Vec<Value>,
     /// The retention period in days; null if events are never pruned.
     keep_days: Option<u32>,
-    /// Whether the body of an erased event has yet to be removed from the archive; omitted if not.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    has_pending_erasures: bool,
+    /// The numbers of the first 1000 erased events whose bodies have yet to be removed from the archive; omitted if there
+    /// are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pending_erasures: Vec<u64>,
     events: Vec<AuditEventView>,
 }
 
@@ -110,7 +111,7 @@ async fn load_page(call: &ClusterCall, chain: &AuditChain) -> Result<Json<AuditE
             checkpoint: signed.checkpoint,
             keys: signed.keys.iter().map(|key| serde_json::from_str(key).unwrap_or_default()).collect(),
             keep_days: signed.keep_days,
-            has_pending_erasures: archive::has_pending_erasures(view, chain)?,
+            pending_erasures: archive::list_erased_events(view, chain, MAX_PENDING_ERASURES)?,
             events: Vec::new(),
         };
         Ok((page, parts, stored))

@@ -26,7 +26,7 @@ use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::output::print_note;
 use crate::private_file;
-use crate::table::is_true;
+use crate::table::array_field;
 use crate::units::{DAY_SECS, pluralise};
 use archive::ArchiveAuditArgs;
 pub(in crate::commands) use archive::list_findings;
@@ -187,7 +187,9 @@ async fn export(operator: &OperatorContext, args: ExportAuditArgs) -> Result<(),
     };
     let mut pages = ChainReader::new(operator, &args.chain);
     let mut written = 0_u64;
-    while let Some(lines) = pages.next_page().await? {
+    // An incomplete file would be mistaken for an export, and would block the next attempt.
+    let remove_file = |_: &CliError| drop((args.out != Path::new("-")).then(|| std::fs::remove_file(&args.out)));
+    while let Some(lines) = pages.next_page().await.inspect_err(remove_file)? {
         for line in lines {
             written += u64::from(matches!(line, ExportLine::Record(_)));
             write_json_line(&mut out, &line).map_err(file_error)?;
@@ -235,7 +237,11 @@ async fn erase(operator: &OperatorContext, args: EraseAuditArgs) -> Result<(), C
     operator.confirm_listed(&args.confirmation, lookup, "events", is_target, not_found, &question).await?;
     operator.call(args.chain.build_call(&ERASE_EVENT, &ERASE_REALM_EVENT, &[&number.to_string()])).await?;
     let started = Instant::now();
-    while is_true(&args.chain.fetch_page(operator, u64::MAX, 1).await?, "has_pending_erasures") {
+    let is_pending = |page: Value| {
+        let pending = array_field(&page, "pending_erasures");
+        pending.contains(&number.into()) || pending.len() >= woad_admin_api::audit::MAX_PENDING_ERASURES
+    };
+    while is_pending(args.chain.fetch_page(operator, u64::MAX, 1).await?) {
         if started.elapsed() >= ERASURE_TIMEOUT {
             return Err(CliError::Aborted(format!(
                 "event {number} is hidden, but erased content is still in the archive; the cluster keeps trying to \

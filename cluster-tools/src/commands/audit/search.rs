@@ -66,13 +66,21 @@ pub(crate) async fn run(
 ) -> Result<(), CliError> {
     let mut matched: Vec<Value> = Vec::new();
     let mut before = args.before;
+    let mut failure = None;
     // A node scans only a few thousand events per request, so an empty page does not mean that there are no matches.
     loop {
         let call = chain.build_call(&SEARCH_EVENTS, &SEARCH_REALM_EVENTS, &[]);
         let call = args.parameters().fold(call, |call, (name, value)| call.query(name, &value));
         let call = before.iter().fold(call, |call, before| call.query("before", &before.to_string()));
         let remaining = limit - matched.len() as u64;
-        let mut response = operator.call(call.query("count", &remaining.min(MAX_PAGE_SIZE).to_string())).await?;
+        let mut response = match operator.call(call.query("count", &remaining.min(MAX_PAGE_SIZE).to_string())).await {
+            // An unreadable part of the archive must not hide the newer events.
+            Err(error) if !matched.is_empty() => {
+                failure = Some(error);
+                break;
+            }
+            response => response?,
+        };
         let Some(Value::Array(events)) = response.get_mut("events").map(Value::take) else {
             return Err(CliError::InvalidResponse);
         };
@@ -86,8 +94,8 @@ pub(crate) async fn run(
     let page = json!({ "events": matched, "next": before });
     let names = view::resolve_names(operator, chain.realm.as_deref(), &page).await;
     operator.output.print(&page, |page| view::render_table(page, &names, operator.output.is_wide()))?;
-    if let Some(before) = before {
+    if let Some(before) = before.filter(|_| failure.is_none()) {
         print_note(&format!("there may be older events; add --before {before}"));
     }
-    Ok(())
+    failure.map_or(Ok(()), Err)
 }

@@ -86,7 +86,7 @@ pub(super) async fn erase(operator: &OperatorContext, args: &EraseUserArgs) -> R
     } else {
         print_note(
             "the user is erased, and the remaining data is being removed: woadctl user erasure list shows when that \
-            is complete",
+            is complete, and woadctl audit status whether a part of the audit archive delays it",
         );
     }
     Ok(())

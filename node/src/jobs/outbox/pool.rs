@@ -49,7 +49,9 @@ impl ConnectionPool {
         if class.is_retry || self.overflow.len() >= OVERFLOW_CONNECTIONS {
             return false;
         }
-        let has_connection = self.by_class.keys().chain(&self.overflow).any(|held| held.realm == class.realm);
+        // The realm's own retries and messages of other priorities must not keep this one waiting.
+        let has_connection =
+            self.by_class.contains_key(class) || self.overflow.iter().any(|held| held.realm == class.realm);
         !has_connection && self.overflow.insert(class.clone())
     }
 
@@ -103,6 +105,16 @@ mod tests {
             let taken_count: usize = (0..50).map(|realm| take_all(&mut pool, &class(realm))).sum();
             assert_eq!([taken_count, take_all(&mut pool, &urgent_class(0))], [12 + overflow, 2]);
         }
+    }
+
+    #[test]
+    fn hanging_retry_does_not_keep_its_realm_from_an_overflow_connection() {
+        let mut pool = ConnectionPool::new(4);
+        assert!(pool.acquire(&TrafficClass { is_retry: true, ..urgent_class(0) }));
+        for realm in 1..5 {
+            take_all(&mut pool, &urgent_class(realm));
+        }
+        assert_eq!((pool.in_use, take_all(&mut pool, &urgent_class(0))), (4, 1));
     }
 
     #[test]

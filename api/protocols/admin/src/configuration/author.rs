@@ -119,9 +119,11 @@ pub(super) async fn find(context: &ConfigContext, lookups: &mut [AuthorLookup], 
         }
         before = page.next;
         scanned += EVENTS_PER_STEP as u64;
-        is_complete =
-            before.is_none_or(|next| next <= since + 1) || lookups.iter().all(|lookup| lookup.last_change.is_some());
-        Ok(!is_complete && scanned < MAX_EVENTS)
+        // Archived and pruned events are not searched.
+        let unsearched =
+            before.map_or(view.audit_base(context.realm.as_str())?.head.count, |next| next.saturating_sub(1));
+        is_complete = unsearched <= since || lookups.iter().all(|lookup| lookup.last_change.is_some());
+        Ok(!is_complete && before.is_some() && scanned < MAX_EVENTS)
     };
     run_in_steps::<Problem>(&context.services.store, &context.renewed_request(), MAX_SEARCH_DURATION, search_page)
         .await?;

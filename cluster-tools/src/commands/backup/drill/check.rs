@@ -99,7 +99,7 @@ fn check_audit_chains(report: &Value) -> DrillCheck {
         "the audit chains hold",
         report,
         "broken_chains",
-        format!("{} events", format_cell(report, "audit_events")),
+        format!("{} events; archived events are not read", format_cell(report, "audit_events")),
     )
 }
 

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use memchr::memmem;
 use raft_store_core::audit::StoredEvent;
-use raft_store_core::{AbortError, AuditChain, Timestamp, View};
+use raft_store_core::{AbortError, AuditChain, Revision, StoredRecord, Timestamp, View};
 use serde_json::Value;
 
 use super::archive::{self, PartContent, PartLookup, PartQuery};
@@ -14,6 +14,7 @@ use super::log_line::is_known;
 use crate::access::Caller;
 use crate::events::event::AuditEventBody;
 use crate::ids::UserId;
+use crate::realms::realm::Realms;
 
 /// Maximum number of events that one call examines.
 pub const MAX_SCANNED: u64 = 5_000;
@@ -188,18 +189,20 @@ fn find_archived_end(view: &View<'_>, chain: &AuditChain, filter: &AuditFilter<'
     Ok(newest.filter(|part| part.last_ms >= filter.times().start).map(|_| before))
 }
 
-/// Returns the revision of a realm's last event before a time, or zero if no such event is retained or it may have been
-/// written by another cluster.
+/// Returns the revision of one of a realm's last events before a time, or zero if no such event is retained or it may
+/// have been written by another cluster.
 pub(crate) fn revision_before(
     view: &View<'_>,
-    realm: &raft_store_core::StoredRecord<crate::realms::realm::Realms>,
+    realm: &StoredRecord<Realms>,
     time: Timestamp,
-) -> Result<raft_store_core::Revision, AbortError> {
-    let chain = realm.key.as_str();
-    let last = first_event_at(view, chain, time)? - 1;
-    let event = view.audit_events(chain, last, 1)?.pop().filter(|event| event.number == last);
-    let event = event.filter(|event| !realm.row.is_event_pre_restore(event.number));
-    Ok(event.map_or(raft_store_core::Revision(0), |event| event.index))
+) -> Result<Revision, AbortError> {
+    let chain = AuditChain::Realm(realm.key.to_string());
+    let last = first_event_at(view, chain.name(), time)? - 1;
+    let event = match view.audit_events(chain.name(), last, 1)?.pop().filter(|event| event.number == last) {
+        Some(stored) => Some((stored.number, stored.index)),
+        None => archive::find_part_before(view, &chain, time)?.map(|part| (part.last_event, Revision(part.last_index))),
+    };
+    Ok(event.filter(|(number, _)| !realm.row.is_event_pre_restore(*number)).map_or(Revision(0), |(_, index)| index))
 }
 
 /// Returns the number of a chain's first retained event at or after a time, or else that of its next event.

@@ -95,6 +95,7 @@ pub fn draft_next_part(view: &View<'_>, chain: &AuditChain) -> Result<Option<(Ar
         last_event: last.number,
         first_ms: first.timestamp.0,
         last_ms: last.timestamp.0,
+        last_index: last.index.0,
         base_digest: base.head.digest.to_vec(),
         base_checkpoint: base.checkpoint,
         head_digest: last.head.to_vec(),

@@ -4,7 +4,7 @@ use std::fmt;
 use std::ops::Range;
 
 use raft_store_core::audit::{ChainBase, ChainHead, StoredEvent};
-use raft_store_core::{AbortError, AuditChain, Read, SealedValue, View};
+use raft_store_core::{AbortError, AuditChain, Read, SealedValue, Timestamp, View};
 use zeroize::Zeroizing;
 
 use super::append::MAX_PART_EVENTS;
@@ -79,6 +79,23 @@ pub(in crate::events::audit) fn find_part(
     Ok(find_part_after(view, chain, number.saturating_sub(1))?.filter(|part| part.first_event <= number))
 }
 
+/// Returns the newest part whose events are all older than a time.
+pub(in crate::events::audit) fn find_part_before(
+    view: &View<'_>,
+    chain: &AuditChain,
+    time: Timestamp,
+) -> Result<Option<ArchivedPart>, AbortError> {
+    let (mut found, mut low, mut high) = (None, 0, last_archived(view, chain)?.unwrap_or_default());
+    while low < high {
+        let middle = low.midpoint(high);
+        match find_part_after(view, chain, middle)?.filter(|part| part.last_ms < time.0) {
+            Some(part) => (low, found) = (part.last_event, Some(part)),
+            None => high = middle,
+        }
+    }
+    Ok(found)
+}
+
 /// Returns whether an event is in the archive.
 ///
 /// # Errors
@@ -105,12 +122,12 @@ pub(super) fn list_pending_erasures(
     Ok(pending.iter().map(|stored| stored.key.1).filter(|number| *number <= part.last_event).collect())
 }
 
-/// Returns whether any erased event of a chain is still in the object of its part.
+/// Returns the numbers of at most `limit` erased events of a chain that are still in the objects of their parts.
 ///
 /// # Errors
 /// When storage fails.
-pub fn has_pending_erasures(view: &View<'_>, chain: &AuditChain) -> Result<bool, AbortError> {
-    Ok(!view.scan::<PendingErasures>(&chain.name().to_owned(), None, 1)?.is_empty())
+pub fn list_erased_events(view: &View<'_>, chain: &AuditChain, limit: usize) -> Result<Vec<u64>, AbortError> {
+    Ok(view.scan::<PendingErasures>(&chain.name().to_owned(), None, limit)?.iter().map(|stored| stored.key.1).collect())
 }
 
 /// Returns the base before a chain's oldest event, whether that is in the archive or in the store.

@@ -22,10 +22,10 @@ mod tests;
 pub use append::{MAX_PART_EVENTS, add_part, draft_next_part};
 pub use content::PartContent;
 pub use lookup::{
-    EventLocations, OpenedPart, PartLookup, has_pending_erasures, is_archived, list_parts, locate_events, open_part,
+    EventLocations, OpenedPart, PartLookup, is_archived, list_erased_events, list_parts, locate_events, open_part,
 };
 pub(crate) use lookup::{PartQuery, find_previous_part};
-pub(super) use lookup::{find_part, last_archived};
+pub(super) use lookup::{find_part, find_part_before, last_archived};
 pub use record::{ArchiveFailures, ArchivedPart, ArchivedParts, Archives, PartFilters, PendingErasures, UnusedObjects};
 pub use settings::set_age;
 pub use status::{AuditChainStatus, LARGE_CHAIN_EVENTS, has_failures, list_chains, load_failure, save_failure};

@@ -96,6 +96,9 @@ pub struct ArchivedPart {
     /// The random secret with which only this object is encrypted and signed, sealed.
     #[prost(bytes = "vec", tag = "13")]
     pub sealed_key: Vec<u8>,
+    /// The index of the log entry that carried the last event.
+    #[prost(uint64, tag = "14")]
+    pub last_index: u64,
 }
 
 /// Archived parts, by chain name and the number of their last event.

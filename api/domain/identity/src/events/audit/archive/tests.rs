@@ -203,7 +203,7 @@ fn retention_removes_whole_parts_before_any_later_event() {
     remove_expired();
     let (base, parts) = fixture.store.with_view(|view| list_parts(view, &chain())).unwrap();
     assert_eq!((Some(base.head), base.checkpoint, parts.len()), (second.base_head(), b"checkpoint".to_vec(), 2));
-    assert_eq!(fixture.store.with_view(|view| has_pending_erasures(view, &chain())), Ok(false));
+    assert_eq!(fixture.store.with_view(|view| Ok(!list_erased_events(view, &chain(), 1)?.is_empty())), Ok(false));
 
     fixture.advance_seconds(4 * DAY_SECS);
     prune(&fixture);
@@ -239,4 +239,18 @@ fn stored_format() {
     let mut content = PartContent { events: vec![event(1, body(1)), event(2, body(2))], ..PartContent::default() };
     content.redact(2, body(3));
     compare("audit_archive.txt", &format!("{}\n{}\n", hex(&content.encode()), hex(&content.build_filter())));
+}
+
+#[test]
+fn revision_before_a_time_is_found_among_the_parts() {
+    let (fixture, _) = setup_with_parts();
+    let (realm, parts) = (fixture.realm(), load_parts(&fixture));
+    let find =
+        |time_ms| fixture.store.with_view(|view| audit::revision_before(view, &realm, Timestamp(time_ms))).unwrap().0;
+    let mut previous = 0;
+    for part in &parts {
+        assert_eq!([find(part.row.last_ms), find(part.row.last_ms + 1)], [previous, part.row.last_index]);
+        previous = part.row.last_index;
+    }
+    assert!(parts.len() == 3 && previous > 0);
 }
