@@ -5,7 +5,7 @@
 //! then on the leader replaces the data in [steps](run_restore_step), whatever happens to the command.
 //!
 //! Imported records get new revisions, so nothing may depend on their old ones. Each table whose records do declares a
-//! [`TransferRule`](rule::TransferRule) that turns this dependency into plain fields.
+//! `TransferRule` that turns this dependency into plain fields.
 
 mod batch;
 pub(crate) mod conversions;
