@@ -125,7 +125,7 @@ def allowed(name, folder, members):
     if name == NODE:
         certificates = {ATTRIBUTE_CERTIFICATES, GRID_CERTIFICATES}
         protocols = {member for member, where in members.items() if where.startswith("api/")}
-        return {STORE, CORE, ADMISSION, OUTGOING, TEXT_FILE, BACKUP, WIRE} | certificates | protocols
+        return {STORE, CORE, ADMISSION, OUTGOING, TEXT_FILE, BACKUP} | certificates | protocols
     if folder.startswith("api/"):
         domain = {IDENTITY, ENROLMENT, DIRECTORY, AUTHORISATION, EVENTS}
         return domain | {TEXT_FILE, USER_LIST, HTTP, SOURCES, FRAME, SCIM_RESOURCES, CORE, WIRE, ATTRIBUTE_CERTIFICATES, GRID_CERTIFICATES}

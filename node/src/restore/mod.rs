@@ -101,8 +101,8 @@ pub enum RestoreCommandError {
     RealmExists(RealmId),
     /// The running cluster has served the realm since the backup.
     #[error(
-        "realm {0} was in service in this cluster after the last saved change, so a move would undo its revocations. \
-         Use a newer backup, or omit --move"
+        "realm {0} was in service in this cluster after the source had deleted it, so a move would undo its later \
+         revocations. Restore it from this cluster's backups instead, or omit --move"
     )]
     OutdatedMove(RealmId),
     /// The bundle does not decrypt the running cluster's state.

@@ -231,6 +231,7 @@ async fn realm_that_was_purged_after_its_backup_returns_as_deleted() -> Result<(
     let (node, realm) = (cluster.node(0)?, cluster.create_realm(0, json!({})).await?);
     let robot = cluster.create_client(0, &realm, "robot").await?;
     woadctl_ok(node, &["backup", "create", "--new", "--to", &dir.join("backups").to_string_lossy()]).await?;
+    woadctl_ok(node, &["realm", "set-issuer", &realm.id, &format!("{}/new", realm.issuer), "--yes"]).await?;
     woadctl_ok(node, &["realm", "delete", &realm.id, "--yes"]).await?;
     woadctl_ok(node, &["realm", "purge", &realm.id, "--yes"]).await?;
     let options = ["--realm", &realm.id, "--yes"];

@@ -128,6 +128,19 @@ pub use state::AdminState;
 pub use woad_admin_api::ShellVariable;
 pub use woad_admin_api::backup::BackupStatus;
 
+/// The operations that `woad restore --realm` calls on a running node.
+pub mod restore_api {
+    pub use woad_admin_api::audit::SEARCH_EVENTS;
+    pub use woad_admin_api::backup::{CREATE as CREATE_BACKUP, CreateBackupRequest};
+    pub use woad_admin_api::cluster::STATUS as CLUSTER_STATUS;
+    pub use woad_admin_api::realm::SHOW as SHOW_REALM;
+    pub use woad_admin_api::realm_restore::{
+        BEGIN, BeginRestoreRequest, CANCEL, COMMIT, CommitRestoreRequest, RENEW, RealmRestoreStatus,
+        RenewRestoreRequest, SHOW, UPLOAD, UploadBatchRequest,
+    };
+    pub use woad_admin_api::{BodyRequirement, EmptyBody, Endpoint};
+}
+
 /// Returns all admin API routes. Every route requires an operator.
 #[must_use]
 pub fn routes() -> Routes<AdminState> {

@@ -179,17 +179,19 @@ async fn list_events(operator: &OperatorContext, args: &ListAuditArgs) -> Result
 }
 
 async fn export(operator: &OperatorContext, args: ExportAuditArgs) -> Result<(), CliError> {
+    if args.out == Path::new("-") {
+        return write_export(operator, &args, BufWriter::new(io::stdout())).await;
+    }
+    let file = private_file::create(&args.out).map_err(|source| CliError::File { path: args.out.clone(), source })?;
+    // An incomplete file would be mistaken for an export, and would block the next attempt.
+    write_export(operator, &args, BufWriter::new(file)).await.inspect_err(|_| drop(std::fs::remove_file(&args.out)))
+}
+
+async fn write_export(operator: &OperatorContext, args: &ExportAuditArgs, mut out: impl Write) -> Result<(), CliError> {
     let file_error = |source: io::Error| CliError::File { path: args.out.clone(), source };
-    let mut out: Box<dyn Write> = if args.out == Path::new("-") {
-        Box::new(BufWriter::new(io::stdout()))
-    } else {
-        Box::new(BufWriter::new(private_file::create(&args.out).map_err(file_error)?))
-    };
     let mut pages = ChainReader::new(operator, &args.chain);
     let mut written = 0_u64;
-    // An incomplete file would be mistaken for an export, and would block the next attempt.
-    let remove_file = |_: &CliError| drop((args.out != Path::new("-")).then(|| std::fs::remove_file(&args.out)));
-    while let Some(lines) = pages.next_page().await.inspect_err(remove_file)? {
+    while let Some(lines) = pages.next_page().await? {
         for line in lines {
             written += u64::from(matches!(line, ExportLine::Record(_)));
             write_json_line(&mut out, &line).map_err(file_error)?;

@@ -49,7 +49,7 @@ impl ConnectionPool {
         if class.is_retry || self.overflow.len() >= OVERFLOW_CONNECTIONS {
             return false;
         }
-        // The realm's own retries and messages of other priorities must not keep this one waiting.
+        // Regular connections for the realm's retries and other priorities do not count, because they may hang.
         let has_connection =
             self.by_class.contains_key(class) || self.overflow.iter().any(|held| held.realm == class.realm);
         !has_connection && self.overflow.insert(class.clone())

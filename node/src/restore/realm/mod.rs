@@ -16,7 +16,7 @@ use parking_lot::Mutex;
 use raft_store::recovery::RebuiltState;
 use raft_store_core::View;
 use serde_json::Value;
-use woad_admin_api::{EmptyBody, cluster, realm};
+use woad_admin::restore_api::{CLUSTER_STATUS, EmptyBody, SHOW_REALM};
 use woad_backup::{BackupTarget, CredentialsFile};
 use woad_identity::RealmId;
 use woad_identity::realms::realm::list_recoverable;
@@ -68,7 +68,7 @@ fn stdout_error() -> impl FnOnce(io::Error) -> RestoreCommandError {
 }
 
 async fn choose_mode(node: &NodeClient, id: &RealmId, args: &RestoreArgs) -> Result<RestoreMode, RestoreCommandError> {
-    let exists = match node.call::<Value>(&NodeRequest::new(&realm::SHOW, &[id.as_str()], &EmptyBody {})).await {
+    let exists = match node.call::<Value>(&NodeRequest::new(&SHOW_REALM, &[id.as_str()], &EmptyBody {})).await {
         Ok(_) => true,
         Err(error) if error.is("realm-deleted") || error.is("realm-restoring") => true,
         Err(error) if error.is("no-such-realm") => false,
@@ -101,7 +101,7 @@ fn clean_up_on_signal(dir: PathBuf, current_upload: Arc<Mutex<Option<RealmUpload
 pub(super) async fn run(config: &Config, args: &RestoreArgs, realm: &RealmId) -> Result<ExitCode, RestoreCommandError> {
     let bundle = read_bundle(&args.bundle)?;
     let node = NodeClient::new(config.socket_path());
-    let status: Value = node.without_retries().call(&NodeRequest::new(&cluster::STATUS, &[], &EmptyBody {})).await?;
+    let status: Value = node.without_retries().call(&NodeRequest::new(&CLUSTER_STATUS, &[], &EmptyBody {})).await?;
     let cluster_id = status.get("cluster_id").and_then(Value::as_str).unwrap_or_default().to_owned();
     let mode = choose_mode(&node, realm, args).await?;
     let workspace = Workspace::create(config, realm, cluster_keys(&bundle))?;
@@ -187,15 +187,12 @@ impl RealmRestore<'_> {
 
     /// Returns whether the running cluster has had the realm in service after the last known state.
     async fn was_served_after(&self, last: &RebuiltState) -> Result<bool, RestoreCommandError> {
-        let load_issuer = |view: &View<'_>| {
-            Ok(list_recoverable(view)?
-                .into_iter()
-                .find(|stored| stored.key == *self.realm)
-                .map(|stored| stored.row.issuer))
-        };
+        let realms = last.view(|view| list_recoverable(view))?;
         // A realm that is missing there already counts as purged.
-        let Some(issuer) = last.view(load_issuer)? else { return Ok(false) };
-        Ok(later_deletion::was_deleted_after(&self.node, self.realm, &issuer, last.position().1).await?)
+        let Some(stored) = realms.iter().find(|stored| stored.key == *self.realm) else { return Ok(false) };
+        // A cluster goes on saving after it has deleted a realm, but learns nothing more about it.
+        let known_until_ms = stored.row.deletion.map_or(last.position().1.0, |deletion| deletion.deleted_ms);
+        Ok(later_deletion::was_deleted_after(&self.node, stored, known_until_ms).await?)
     }
 
     fn export<'a>(&'a self, last: &'a RebuiltState, plan: Option<&'a RestorePlan>) -> RealmExport<'a> {
@@ -231,7 +228,7 @@ impl RealmRestore<'_> {
 
     async fn write_result(&self) -> Result<ExitCode, RestoreCommandError> {
         let realm = self.realm;
-        let shown = self.node.call::<Value>(&NodeRequest::new(&realm::SHOW, &[realm.as_str()], &EmptyBody {})).await;
+        let shown = self.node.call::<Value>(&NodeRequest::new(&SHOW_REALM, &[realm.as_str()], &EmptyBody {})).await;
         let result = match shown {
             Err(error) if error.is("realm-deleted") => {
                 format!("is restored as deleted. To put it into service, run: woadctl realm recover {realm}")

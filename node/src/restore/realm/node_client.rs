@@ -14,7 +14,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use tokio::net::UnixStream;
-use woad_admin_api::{BodyRequirement, Endpoint};
+use woad_admin::restore_api::{BodyRequirement, Endpoint};
 
 /// How long a request is repeated. It covers the restart of a node.
 const RETRY_PERIOD: Duration = Duration::from_secs(90);

@@ -6,10 +6,9 @@ use std::time::{Duration, Instant};
 use data_encoding::{BASE64, HEXLOWER};
 use raft_store::env::{Env as _, SystemEnv};
 use tokio_util::task::AbortOnDropHandle;
-use woad_admin_api::EmptyBody;
-use woad_admin_api::realm_restore::{
-    BEGIN, BeginRestoreRequest, CANCEL, COMMIT, CommitRestoreRequest, RENEW, RealmRestoreStatus, RenewRestoreRequest,
-    SHOW, UPLOAD, UploadBatchRequest,
+use woad_admin::restore_api::{
+    BEGIN, BeginRestoreRequest, CANCEL, COMMIT, CommitRestoreRequest, EmptyBody, RENEW, RealmRestoreStatus,
+    RenewRestoreRequest, SHOW, UPLOAD, UploadBatchRequest,
 };
 use woad_identity::RealmId;
 use woad_identity::restore::single_realm::{LEASE_MS, RealmManifest, RealmRestorePhase};

@@ -10,7 +10,7 @@ use raft_store::recovery::restore::RestoreSession;
 use raft_store::recovery::{RebuiltState, RecoveryStepsFn};
 use raft_store::trust::ClusterKey;
 use tempfile::TempDir;
-use woad_admin_api::backup::{CREATE, CreateBackupRequest};
+use woad_admin::restore_api::{CREATE_BACKUP, CreateBackupRequest};
 use woad_backup::stream::{BackupFrame, FrameReader};
 use woad_backup::{BackupKeyRing, BackupTarget, BackupUpload, TargetAddress};
 use woad_identity::RealmId;
@@ -123,7 +123,7 @@ async fn download_backup(node: &NodeClient, cluster: &str, target: &BackupTarget
         RestoreCommandError::UnusablePart(format!("cannot copy the state of the running cluster: {error}"))
     };
     let mut upload = BackupUpload::begin(target, cluster).await.map_err(|error| failed(&error))?;
-    let request = NodeRequest::new(&CREATE, &[], &CreateBackupRequest { recipients: Vec::new() });
+    let request = NodeRequest::new(&CREATE_BACKUP, &[], &CreateBackupRequest { recipients: Vec::new() });
     let mut frames = FrameReader::new(node.stream(&request).await?.into_data_stream());
     let mut last_object = None;
     while let Some(frame) = frames.next().await.map_err(|error| failed(&error))? {

@@ -91,13 +91,14 @@ fn format_author(access: ReadAccess<'_, impl Read>, body: &AuditEventBody<'_>) -
     Ok(format!("{} {}", body.actor.kind, name.as_deref().unwrap_or(&body.actor.id)).trim_end().to_owned())
 }
 
-/// Searches backwards from the newest event. Returns whether the search covered all events after the position `since`.
-pub(super) async fn find(context: &ConfigContext, lookups: &mut [AuthorLookup], since: u64) -> Result<bool, Problem> {
+/// Searches backwards from the newest event, at most to the position `since`. Returns the position after which all
+/// events were searched.
+pub(super) async fn find(context: &ConfigContext, lookups: &mut [AuthorLookup], since: u64) -> Result<u64, Problem> {
     let mut before = None;
     let mut scanned = 0;
-    let mut is_complete = lookups.is_empty();
-    if is_complete {
-        return Ok(true);
+    let mut unsearched = 0;
+    if lookups.is_empty() {
+        return Ok(unsearched);
     }
     let search_page = |view: &View<'_>| {
         let access = access::authorize_read(view, &context.realm, &context.caller, Permission::ReadAudit)?;
@@ -120,12 +121,11 @@ pub(super) async fn find(context: &ConfigContext, lookups: &mut [AuthorLookup], 
         before = page.next;
         scanned += EVENTS_PER_STEP as u64;
         // Archived and pruned events are not searched.
-        let unsearched =
-            before.map_or(view.audit_base(context.realm.as_str())?.head.count, |next| next.saturating_sub(1));
-        is_complete = unsearched <= since || lookups.iter().all(|lookup| lookup.last_change.is_some());
+        unsearched = before.map_or(view.audit_base(context.realm.as_str())?.head.count, |next| next.saturating_sub(1));
+        let is_complete = unsearched <= since || lookups.iter().all(|lookup| lookup.last_change.is_some());
         Ok(!is_complete && before.is_some() && scanned < MAX_EVENTS)
     };
     run_in_steps::<Problem>(&context.services.store, &context.renewed_request(), MAX_SEARCH_DURATION, search_page)
         .await?;
-    Ok(is_complete)
+    Ok(unsearched)
 }

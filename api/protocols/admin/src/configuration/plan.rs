@@ -224,9 +224,9 @@ pub(super) async fn attribute_authors(
     let since = export_position
         .filter(|_| steps.iter().all(|simulated| !simulated.step.reverts_manual_change))
         .unwrap_or_default();
-    let is_complete = author::find(context, &mut lookups, since).await?;
+    let unsearched = author::find(context, &mut lookups, since).await?;
     for (SimulatedStep { step, .. }, AuthorLookup { last_change, .. }) in steps.into_iter().zip(lookups) {
-        let is_unknown = !is_complete && step.action != PlanAction::Create;
+        let is_unknown = Some(unsearched) > export_position && step.action != PlanAction::Create;
         step.reverts_manual_change |= !step.applied
             && export_position.is_some_and(|position| {
                 last_change.as_ref().map_or(is_unknown, |change| change.event_number > position)

@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, AuditChain, Read, StoredRecord, Table as _, Tx
 use serde_json::Value;
 
 use super::fingerprint::{FingerprintHasher, UserFingerprint};
-use super::record::{ErasedUser, ErasedUsers};
+use super::record::{ErasedUser, ErasedUsers, UserTraces};
 use super::start::build_record;
 use crate::RecordKey as _;
 use crate::access::Caller;
@@ -76,6 +76,19 @@ pub fn list_erased_since(
     Ok(pending.into_values().collect())
 }
 
+/// Keeps an erasure from removing a name or email address that belonged to another user at the restore point.
+fn spare_restored_users(read: &impl Read, realm: &RealmId, mut traces: UserTraces) -> Result<UserTraces, AbortError> {
+    for address in &traces.emails {
+        if !traces.shared_emails.contains(address) && !user::find_by_email(read, realm, address)?.is_empty() {
+            traces.shared_emails.push(address.clone());
+        }
+    }
+    if user::find_by_name(read, realm, &traces.user_name)?.is_some() {
+        traces.user_name.clear();
+    }
+    Ok(traces)
+}
+
 /// Erases one of these users from the restored state, in a transaction of the new incarnation. The job does the rest
 /// once the cluster is running.
 ///
@@ -93,7 +106,7 @@ pub fn erase_again(tx: &mut Tx<'_>, reapplied: &ReappliedErasure) -> Result<(), 
                     .traces
             }
             // An unfinished erasure continues, because the restore of a single realm keeps the audit log.
-            None => record.traces.clone(),
+            None => record.traces.clone().map(|traces| spare_restored_users(tx, realm, traces)).transpose()?,
         };
         let done_ms = if traces.is_some() { 0 } else { record.done_ms.max(record.erased_ms) };
         let row = ErasedUser { traces, done_ms, removed: Vec::new(), ..record.clone() };

@@ -159,7 +159,12 @@ fn write_deletion(
     deletion: RealmDeletion,
     caller: &Caller,
 ) -> Result<StoredRecord<Realms>, AbortError> {
-    let changes = json!({ "issuer": stored.row.issuer, "purge_ms": deletion.purge_ms });
+    let changes = json!({
+        "issuer": stored.row.issuer,
+        "created_ms": stored.row.created_ms,
+        "deleted_ms": deletion.deleted_ms,
+        "purge_ms": deletion.purge_ms,
+    });
     record_in_both_chains(tx, &stored.key, "realm.delete", changes, caller)?;
     put_deletion(tx, stored, Some(deletion))
 }

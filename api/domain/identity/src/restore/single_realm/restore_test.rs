@@ -152,12 +152,17 @@ fn revocation_of_all_tokens_by_a_restore_is_reapplied_by_the_next() {
 fn unfinished_erasure_of_a_user_who_is_newer_than_the_point_continues() {
     let cluster = &setup().fixture;
     let point = fork_restore_point(cluster);
-    create_user(cluster, CARL, "carl", None);
+    // The new user takes the name and address that Ben had at the point.
+    cluster.transact(|tx| user::delete(tx, &vo(), BEN, &root())).unwrap();
+    while cluster.store.run(|tx| user::purge_step(tx, &vo(), BEN)).unwrap() == user::PurgeProgress::More {}
+    create_user(cluster, CARL, "ben", None);
     let pseudonym = UserId([9; 16]);
     cluster.transact(|tx| erasure::erase(tx, &vo(), CARL, pseudonym, &root())).unwrap();
     restore_in_place(&point, cluster, None);
     let record = cluster.store.with_view(|view| view.get::<ErasedUsers>(&(vo(), pseudonym))).unwrap().unwrap().row;
-    assert_eq!((record.done_ms, record.traces.unwrap().id), (0, CARL.0.to_vec()));
+    let traces = record.traces.unwrap();
+    assert_eq!((record.done_ms, traces.id), (0, CARL.0.to_vec()));
+    assert!(traces.user_name.is_empty() && traces.shared_emails == ["ben@example.org"]);
 }
 
 #[test]
