@@ -12,9 +12,10 @@ use crate::RecordKey as _;
 use crate::access::Caller;
 use crate::events::event;
 use crate::ids::{RealmId, UserId};
-use crate::users::user::{self, UserNotBefore, Users};
+use crate::lifecycle::registration::{self, RequestStatus};
+use crate::users::user::{self, User, UserNotBefore, Users};
 
-/// Number of users read per batch.
+/// Number of users or registration requests read per batch.
 const BATCH_SIZE: usize = 1_000;
 
 /// An erasure that happened after the restore point, and must be reapplied.
@@ -73,6 +74,14 @@ pub fn list_erased_since(
         .list_markers::<UserNotBefore>(realm, usize::MAX)?
         .into_iter()
         .try_for_each(|(_, id)| match_user(id))?;
+    // An applicant's request already has the ID of the user that its approval creates.
+    for status in RequestStatus::ALL.into_iter().filter(|status| status.is_open()) {
+        let mut requests = registration::list_page(restore_point, realm, status, None, BATCH_SIZE)?;
+        while !requests.is_empty() {
+            requests.iter().try_for_each(|request| match_user(request.row.account()?))?;
+            requests = registration::list_page(restore_point, realm, status, requests.last(), BATCH_SIZE)?;
+        }
+    }
     Ok(pending.into_values().collect())
 }
 
@@ -89,6 +98,31 @@ fn spare_restored_users(read: &impl Read, realm: &RealmId, mut traces: UserTrace
     Ok(traces)
 }
 
+/// Collects the identifiers of a user who is known at the restore point, and adds those that an unfinished erasure has
+/// found since.
+fn collect_traces(
+    tx: &Tx<'_>,
+    realm: &RealmId,
+    id: UserId,
+    account: Option<&User>,
+    unfinished: Option<&UserTraces>,
+) -> Result<Option<UserTraces>, AbortError> {
+    let Some(mut traces) = build_record(tx, realm, id, account.unwrap_or(&User::default()))?.traces else {
+        return Ok(None);
+    };
+    if account.is_none() {
+        traces
+            .emails
+            .extend(registration::list_by_account(tx, realm, id)?.into_iter().map(|request| request.row.email));
+        traces = spare_restored_users(tx, realm, traces)?;
+    }
+    if let Some(unfinished) = unfinished {
+        traces.ips.clone_from(&unfinished.ips);
+        traces.registration_requests.extend(unfinished.registration_requests.iter().cloned());
+    }
+    Ok(Some(traces))
+}
+
 /// Erases one of these users from the restored state, in a transaction of the new incarnation. The job does the rest
 /// once the cluster is running.
 ///
@@ -102,8 +136,7 @@ pub fn erase_again(tx: &mut Tx<'_>, reapplied: &ReappliedErasure) -> Result<(), 
     if tx.level() >= ErasedUsers::SINCE {
         let traces = match reapplied.user_id {
             Some(id) => {
-                build_record(tx, realm, id, &account.as_ref().map(|account| account.row.clone()).unwrap_or_default())?
-                    .traces
+                collect_traces(tx, realm, id, account.as_ref().map(|account| &account.row), record.traces.as_ref())?
             }
             // An unfinished erasure continues, because the restore of a single realm keeps the audit log.
             None => record.traces.clone().map(|traces| spare_restored_users(tx, realm, traces)).transpose()?,

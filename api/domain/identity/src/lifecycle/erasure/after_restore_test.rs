@@ -10,7 +10,8 @@ use crate::Caller;
 use crate::authentication::session::testing::{create_user, set_active};
 use crate::authentication::signin::testing::HOME_IP;
 use crate::events::{audit, event};
-use crate::ids::UserId;
+use crate::ids::{RequestId, UserId};
+use crate::lifecycle::registration::{RegistrationRequest, RegistrationRequests, RequestStatus};
 use crate::restore::testing::{begin_restore, find_revocations, fork_restore_point};
 use crate::restore::{RevocationKind, RevocationTarget};
 use crate::testing::{TestRealm, root, vo};
@@ -58,6 +59,29 @@ fn a_user_deleted_before_the_backup_and_erased_after_it_is_erased_again() {
     assert!(new.state_contains(MIRA.to_string().as_bytes()), "the audit log keeps the user's id");
     run_erasure_job(&new);
     assert!(!new.state_contains(MIRA.to_string().as_bytes()) && !new.state_contains(HOME_IP.as_bytes()));
+}
+
+#[test]
+fn an_applicant_who_was_approved_and_erased_after_the_backup_is_erased_again() {
+    let fixture = TestRealm::new();
+    fixture.commit(|tx| {
+        for (number, account, name) in [(1, MIRA, "mvogt"), (2, BERT, "bert")] {
+            let request = RegistrationRequest {
+                user_name: name.to_owned(),
+                email: format!("{name}@example.org"),
+                account: account.0.to_vec(),
+                status: RequestStatus::Confirmed.stored().into(),
+                ..RegistrationRequest::default()
+            };
+            tx.put::<RegistrationRequests>((vo(), RequestId([number; 16])), request).unwrap().unwrap();
+        }
+    });
+    let before = fork_restore_point(&fixture);
+    create_user(&fixture, MIRA, "mvogt", None);
+    erase_completely(&fixture, MIRA, PSEUDONYM);
+    let new = restore_and_erase_again(&before, &fixture);
+    run_erasure_job(&new);
+    assert!(!new.state_contains(b"mvogt") && new.state_contains(b"bert@example.org"));
 }
 
 /// Nothing remains of such events except the fact that they happened.
