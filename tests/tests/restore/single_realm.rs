@@ -221,28 +221,92 @@ async fn one_realm_is_restored_and_one_is_moved_while_a_third_keeps_serving() ->
     cluster.stop().await
 }
 
+async fn start_single_node(dir: &Path) -> Result<Cluster> {
+    fs::create_dir(dir.join("tmp"))?;
+    let cluster = Cluster::start(ClusterSetup { nodes: 1, ..ClusterSetup::default() }).await?;
+    fs::write(dir.join("bundle.json"), &cluster.recovery_bundle)?;
+    Ok(cluster)
+}
+
+async fn create_first_backup(node: &Node, dir: &Path) -> Result<()> {
+    woadctl_ok(node, &["backup", "create", "--new", "--to", &dir.join("backups").to_string_lossy()]).await.map(drop)
+}
+
+async fn delete_and_purge(node: &Node, realm: &str) -> Result<()> {
+    woadctl_ok(node, &["realm", "delete", realm, "--yes"]).await?;
+    woadctl_ok(node, &["realm", "purge", realm, "--yes"]).await.map(drop)
+}
+
+async fn wait_until_purged(node: &Node) -> Result<()> {
+    let is_gone = async || node.admin.get_json("/v1/realms").await.ok()?.get("deleted").is_none().then_some(());
+    eventually("the realm is purged", timeout(), is_gone).await.map(drop)
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn realm_that_was_purged_after_its_backup_returns_as_deleted() -> Result<()> {
     let dir = tempfile::TempDir::with_prefix("woad-single-realm-")?;
     let dir = dir.path();
-    fs::create_dir(dir.join("tmp"))?;
-    let cluster = Cluster::start(ClusterSetup { nodes: 1, ..ClusterSetup::default() }).await?;
-    fs::write(dir.join("bundle.json"), &cluster.recovery_bundle)?;
+    let cluster = start_single_node(dir).await?;
     let (node, realm) = (cluster.node(0)?, cluster.create_realm(0, json!({})).await?);
     let robot = cluster.create_client(0, &realm, "robot").await?;
-    woadctl_ok(node, &["backup", "create", "--new", "--to", &dir.join("backups").to_string_lossy()]).await?;
+    create_first_backup(node, dir).await?;
     woadctl_ok(node, &["realm", "set-issuer", &realm.id, &format!("{}/new", realm.issuer), "--yes"]).await?;
-    woadctl_ok(node, &["realm", "delete", &realm.id, "--yes"]).await?;
-    woadctl_ok(node, &["realm", "purge", &realm.id, "--yes"]).await?;
+    delete_and_purge(node, &realm.id).await?;
     let options = ["--realm", &realm.id, "--yes"];
     expect_outcome(start_restore(node, dir, &options)?, false, "is being purged or restored").await?;
-    let is_gone = async || node.admin.get_json("/v1/realms").await.ok()?.get("deleted").is_none().then_some(());
-    eventually("the realm is purged", timeout(), is_gone).await?;
+    wait_until_purged(node).await?;
 
     expect_outcome(start_restore(node, dir, &options)?, true, "Realm main is restored as deleted. To put").await?;
     let listed = woadctl_ok(node, &["cluster", "reverted-restriction", "list"]).await?;
     ensure!(listed.to_string().contains("all its tokens are revoked"), "{listed}");
     woadctl_ok(node, &["realm", "recover", &realm.id]).await?;
     node.https.obtain_token(&robot).await?;
+    cluster.stop().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn move_is_rejected_if_the_destination_has_served_the_realm_since_the_backup() -> Result<()> {
+    let dir = tempfile::TempDir::with_prefix("woad-single-realm-")?;
+    let dir = dir.path();
+    let cluster = start_single_node(dir).await?;
+    let (node, realm) = (cluster.node(0)?, cluster.create_realm(0, json!({})).await?);
+    woadctl_ok(node, &["realm", "delete", &realm.id, "--yes"]).await?;
+    create_first_backup(node, dir).await?;
+    woadctl_ok(node, &["realm", "recover", &realm.id]).await?;
+    delete_and_purge(node, &realm.id).await?;
+    wait_until_purged(node).await?;
+
+    let restore = start_restore(node, dir, &["--realm", &realm.id, "--move", "--yes"])?;
+    expect_outcome(restore, false, "a move would undo its later revocations").await?;
+    let realms = node.admin.get_json("/v1/realms").await?;
+    ensure!(realms["realms"] == json!([]), "the realm returned: {realms}");
+    cluster.stop().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn realm_that_was_served_after_the_purge_in_its_backups_returns_without_tokens() -> Result<()> {
+    let dir = tempfile::TempDir::with_prefix("woad-single-realm-")?;
+    let dir = dir.path();
+    let cluster = start_single_node(dir).await?;
+    let (node, realm) = (cluster.node(0)?, cluster.create_realm(0, json!({})).await?);
+    let target = dir.join("backups").to_string_lossy().into_owned();
+    woadctl_ok(node, &["realm", "delete", &realm.id, "--yes"]).await?;
+    create_first_backup(node, dir).await?;
+    let while_deleted = operator::fetch_last_backup_index(node, &target).await?.to_string();
+    woadctl_ok(node, &["realm", "purge", &realm.id, "--yes"]).await?;
+    wait_until_purged(node).await?;
+    woadctl_ok(node, &["backup", "create", "--to", &target]).await?;
+
+    let options = ["--realm", &realm.id, "--until", &while_deleted, "--yes"];
+    expect_outcome(start_restore(node, dir, &options)?, true, "is restored as deleted").await?;
+    let list_reverted = async || woadctl_ok(node, &["cluster", "reverted-restriction", "list"]).await;
+    ensure!(!list_reverted().await?.to_string().contains("all its tokens are revoked"), "nothing was lost yet");
+    woadctl_ok(node, &["realm", "recover", &realm.id]).await?;
+    delete_and_purge(node, &realm.id).await?;
+    wait_until_purged(node).await?;
+
+    expect_outcome(start_restore(node, dir, &options)?, true, "is restored as deleted").await?;
+    let listed = list_reverted().await?;
+    ensure!(listed.to_string().contains("all its tokens are revoked"), "{listed}");
     cluster.stop().await
 }

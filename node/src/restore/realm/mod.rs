@@ -187,12 +187,18 @@ impl RealmRestore<'_> {
 
     /// Returns whether the running cluster has had the realm in service after the last known state.
     async fn was_served_after(&self, last: &RebuiltState) -> Result<bool, RestoreCommandError> {
-        let realms = last.view(|view| list_recoverable(view))?;
-        // A realm that is missing there already counts as purged.
-        let Some(stored) = realms.iter().find(|stored| stored.key == *self.realm) else { return Ok(false) };
+        let load = |state: &RebuiltState| {
+            state.view(|view| Ok(list_recoverable(view)?.into_iter().find(|stored| stored.key == *self.realm)))
+        };
+        let Some(at_point) = load(&self.point)? else { return Ok(false) };
+        // If the source has purged the realm since, the restore point is the last state that is known of it.
+        let (stored, state) = match load(last)?.filter(|later| later.row.created_ms == at_point.row.created_ms) {
+            Some(later) => (later, last),
+            None => (at_point, &self.point),
+        };
         // A cluster goes on saving after it has deleted a realm, but learns nothing more about it.
-        let known_until_ms = stored.row.deletion.map_or(last.position().1.0, |deletion| deletion.deleted_ms);
-        Ok(later_deletion::was_deleted_after(&self.node, stored, known_until_ms).await?)
+        let known_until_ms = stored.row.deletion.map_or(state.position().1.0, |deletion| deletion.deleted_ms);
+        Ok(later_deletion::was_deleted_after(&self.node, &stored, known_until_ms).await?)
     }
 
     fn export<'a>(&'a self, last: &'a RebuiltState, plan: Option<&'a RestorePlan>) -> RealmExport<'a> {

@@ -84,10 +84,13 @@ pub(super) fn list_purged(restore_point: &View<'_>, last: &View<'_>) -> Result<B
     Ok(purged)
 }
 
-/// Returns whether a realm was recovered after the restore point, or the cluster's chain no longer shows it.
+/// Returns whether a realm was recovered, restored or moved back after the restore point, or the cluster's chain no
+/// longer shows it.
 fn may_have_been_recovered(restore_point: &View<'_>, last: &View<'_>, id: &RealmId) -> Result<bool, AbortError> {
     let (events, is_pruned) = super::audit_chains::load_events(restore_point, last, &AuditChain::Cluster)?;
-    let is_recovery = |body: AuditEventBody<'_>| body.event_name == "realm.recover" && body.object == id.as_str();
+    let is_recovery = |body: AuditEventBody<'_>| {
+        matches!(&*body.event_name, "realm.recover" | "realm.restore" | "realm.move") && body.object == id.as_str()
+    };
     Ok(is_pruned || events.iter().any(|event| serde_json::from_slice(&event.body).map_or(true, is_recovery)))
 }
 

@@ -10,8 +10,9 @@ use crate::authentication::session::testing::set_active;
 use crate::clients::client::{ClientNotBefore, ClientPatch};
 use crate::events::audit;
 use crate::protocols::oauth::authorize::testing::{ANNA, BEN, FlowFixture};
-use crate::realms::realm::testing::delete_realm;
-use crate::restore::testing::{has_password, hash_password};
+use crate::realms::realm::testing::{delete_realm, purge_realm};
+use crate::restore::testing::{fork_restore_point, has_password, hash_password, plan_restore};
+use crate::restore::{DeletedRealm, revocations_since};
 use crate::testing::{TestRealm, id, root, vo};
 use crate::tokens::keys::KeyCache;
 
@@ -109,4 +110,16 @@ fn pruned_audit_chain_moves_with_a_checkpoint_of_the_new_cluster() {
     assert_eq!(events[..events.len() - 1], old_events);
     assert_eq!(events.iter().try_fold(base.head, |head, event| event.verify_after(head)), Some(head));
     assert_eq!(destination.events().last().unwrap()["what"], "realm.move");
+}
+
+#[test]
+fn restore_to_before_a_realm_was_moved_back_treats_it_as_purged() {
+    let cluster = setup().fixture;
+    delete_realm(&cluster, 60);
+    let point = fork_restore_point(&cluster);
+    assert!(purge_realm(&cluster, 1000));
+    upload_and_commit(&cluster, &begin(&cluster, false), &export_for_move(&point)).unwrap();
+    assert!(run_steps(&cluster, 1000));
+    let plan = plan_restore(&point, &cluster, with_views(&point, &cluster, revocations_since).unwrap());
+    assert_eq!(plan.deleted_realms, [DeletedRealm { id: vo(), was_purged: true }]);
 }
