@@ -36,7 +36,7 @@ Selecting a realm:
 
 Exit codes:
   0  success
-  1  the request was rejected or failed; nothing was changed
+  1  the request was rejected or failed; nothing was changed, unless the message says otherwise
   2  the command line is invalid
   3  no node responded, or the node is temporarily unavailable; nothing was changed
   4  the outcome is unknown";

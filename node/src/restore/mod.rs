@@ -97,7 +97,10 @@ pub enum RestoreCommandError {
     #[error(transparent)]
     RealmSource(#[from] RealmSourceError),
     /// The running cluster already has the realm that is to be moved.
-    #[error("this cluster already has a realm {0}; to replace it with the moved one, delete and purge it first")]
+    #[error(
+        "this cluster already has a realm {0}, possibly a deleted one; to replace it with the moved one, delete and \
+         purge it, and wait until `woadctl realm list` no longer shows it"
+    )]
     RealmExists(RealmId),
     /// The running cluster has served the realm since the backup.
     #[error(

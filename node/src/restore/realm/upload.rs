@@ -70,7 +70,7 @@ impl RealmUpload {
     pub(super) async fn abandon(&self) -> &'static str {
         let request = NodeRequest::new(&CANCEL, &[self.realm.as_str()], &EmptyBody {}).with_query("id", &self.id);
         match self.node.without_retries().call::<RealmRestoreStatus>(&request).await {
-            Ok(_) => "The restore was cancelled, and the realm is as it was before.",
+            Ok(_) => "The restore was cancelled, and no realm was changed.",
             Err(error) if error.is("no-such-restore") => "This command has no restore in progress.",
             Err(error) if error.is("restore-committed") => {
                 "The cluster completes the restore by itself; woadctl realm list shows the progress."
