@@ -18,6 +18,9 @@ use crate::load::RequestSpec;
 use crate::machine::ThreadTimes;
 use crate::scim::list_path;
 
+/// The name of the job that removes the memberships of deleted groups.
+const JOB: &str = "group_deletion";
+
 /// Adds the first tenth of the users to a group.
 async fn add_members(realm: &SizedRealm, id: &str) -> anyhow::Result<()> {
     let target = &realm.provisioning;
@@ -52,22 +55,16 @@ pub(super) async fn create_groups(realm: &SizedRealm) -> anyhow::Result<String> 
     Ok(ids.join(" "))
 }
 
-async fn count_steps(realm: &SizedRealm) -> anyhow::Result<usize> {
-    let metrics = realm.admin()?.get("/metrics").await?.body;
-    let counter = metrics.lines().find(|line| line.contains("\"group_deletion\"") && line.contains("\"done\""));
-    Ok(counter.and_then(|line| line.rsplit_once(' ')).context("no counter of deletion steps")?.1.parse()?)
-}
-
 /// Deletes the groups, waits until their memberships are removed, and returns the number of steps that this took.
 pub(super) async fn delete_groups(realm: &SizedRealm, ids: &str) -> anyhow::Result<usize> {
     // Each step of the job removes a hundred memberships.
     let steps = realm.scale * (realm.users / 10).div_ceil(MEMBERS_PER_GROUP);
-    let expected = count_steps(realm).await? + steps;
+    let expected = realm.count_job_steps(JOB).await? + steps;
     for id in ids.split(' ') {
         let status = realm.provisioning.send_once(&RequestSpec::delete(format!("{GROUPS_PATH}/{id}"))).await?;
         ensure!(status.is_success(), "deleting a group failed with {status}");
     }
-    wait_for("the deletion of groups", async || Ok(count_steps(realm).await? >= expected)).await?;
+    wait_for("the deletion of groups", async || Ok(realm.count_job_steps(JOB).await? >= expected)).await?;
     Ok(steps)
 }
 
@@ -80,7 +77,7 @@ pub(super) async fn measure_waiting(realm: &SizedRealm, duration: Duration) -> a
     let started = Instant::now();
     while started.elapsed() < duration {
         tokio::time::sleep(JOB_POLLING.0).await;
-        count_steps(realm).await?;
+        realm.count_job_steps(JOB).await?;
     }
     let cpu_time = ThreadTimes::capture(process)?.since(&before);
     Ok(cpu_time.mul_f64(duration.div_duration_f64(started.elapsed())))

@@ -2,12 +2,14 @@
 
 use std::cell::Cell;
 use std::path::Path;
+use std::time::Duration;
 
 use anyhow::Context as _;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use serde_json::{Value, json};
 use woad_tests::AdminClient;
 
+use super::operations::wait_for;
 use crate::harness::BenchCluster;
 use crate::lists::clients::client_name;
 use crate::lists::console::sign_in_with_role;
@@ -22,6 +24,8 @@ use crate::scim::{Provisioner, user_name};
 const IN_FLIGHT: usize = 16;
 /// The number of SCIM subscriptions, each of which selects one user.
 pub(super) const SUBSCRIPTIONS: usize = 20;
+/// Longer than the pause between two rounds of the `schedule` job.
+const SCHEDULE_QUIET_PERIOD: Duration = Duration::from_secs(3);
 
 /// A realm in which each user is in a group of a hundred. For every ten users it has one client with a role, one
 /// assignment of the role `staff`, and one suspended user. Only the first user has the role `chair`.
@@ -67,6 +71,7 @@ impl SizedRealm {
         let realm = Self { cluster, users, scale, provisioning, console, erased_users: Cell::new(0) };
         realm.create_clients_and_roles().await?;
         realm.create_subscriptions(scim_url).await?;
+        realm.wait_for_schedule().await?;
         Ok(realm)
     }
 
@@ -118,6 +123,26 @@ impl SizedRealm {
             self.send("PUT", &format!("receivers/target{number}"), &subscription).await?;
         }
         Ok(())
+    }
+
+    /// Waits for the end of the pass over all users that a realm's first subscription starts. The job pauses so often
+    /// that the node's CPU time does not show reliably whether the pass has ended.
+    async fn wait_for_schedule(&self) -> anyhow::Result<()> {
+        wait_for("the first pass of the schedule job", async || {
+            let before = self.count_job_steps("schedule").await?;
+            tokio::time::sleep(SCHEDULE_QUIET_PERIOD).await;
+            Ok(before != 0 && self.count_job_steps("schedule").await? == before)
+        })
+        .await
+    }
+
+    /// Returns the number of steps that a job has completed since the node started.
+    pub(super) async fn count_job_steps(&self, job: &str) -> anyhow::Result<usize> {
+        let metrics = self.admin()?.get("/metrics").await?.body;
+        let counter = metrics.lines().find(|line| line.contains(&format!("\"{job}\"")) && line.contains("\"done\""));
+        let (_, count) =
+            counter.and_then(|line| line.rsplit_once(' ')).with_context(|| format!("no counter for {job}"))?;
+        Ok(count.parse()?)
     }
 
     /// Returns the start of each subscription's last completed full pass, in ms; zero while one is due.
