@@ -43,6 +43,6 @@ fi
 # our own crates, and the incremental caches, which take gigabytes and are useless to another checkout. Do not run two
 # checkouts at the same time with one target directory.
 if [[ $(cat "$CARGO_TARGET_DIR/.checkout" 2>/dev/null) != "$root" ]]; then
-    rm -rf "$CARGO_TARGET_DIR"/*/.fingerprint/{woad,woad-*,woadctl-*,raft-store-*} "$CARGO_TARGET_DIR"/*/incremental
+    rm -rf "$CARGO_TARGET_DIR"/*/build/{woad,raft-store}*/*/fingerprint "$CARGO_TARGET_DIR"/*/incremental
     printf '%s\n' "$root" >"$CARGO_TARGET_DIR/.checkout"
 fi

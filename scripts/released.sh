@@ -29,11 +29,13 @@ if [[ ! -x $folder/${programs[-1]} ]]; then
     cp scripts/cxx.sh "$source/scripts/"
     sed -i '/^\[profile/,$d' "$source/Cargo.toml"
     sed -n '/^\[profile/,$p' Cargo.toml >>"$source/Cargo.toml"
-    mkdir -p "$source/target/$profile"
-    for part in deps build .fingerprint; do
-        [[ ! -d $CARGO_TARGET_DIR/$profile/$part ]] || cp -a "$CARGO_TARGET_DIR/$profile/$part" "$source/target/$profile/"
+    mkdir -p "$source/target/$profile/build"
+    for package in "$CARGO_TARGET_DIR/$profile"/build/*/; do
+        case $(basename "$package") in
+            woad* | raft-store* | '*') ;;
+            *) cp -a "$package" "$source/target/$profile/build/" ;;
+        esac
     done
-    rm -rf "$source/target/$profile"/.fingerprint/{woad,woad-*,woadctl-*,raft-store-*}
     (cd "$source" && CARGO_TARGET_DIR=$source/target cargo build --locked "${build[@]}" >&2)
     mkdir -p "$folder"
     for program in "${programs[@]}"; do

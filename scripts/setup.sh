@@ -4,7 +4,7 @@
 #
 #   build   for `cargo build`: C++ compiler, libclang (bindgen reads RocksDB's header), RocksDB (scripts/rocksdb.sh)
 #   package adds the tools for packages and the container image: buildah, jq, the public root CAs
-#   bench   adds the tools for benchmark baselines and injected delays: Node with npm, zstd, strace, slapd
+#   bench   adds the tools for benchmark baselines and injected delays: zstd, strace, slapd; it needs Node.js with npm
 #   test    all of these, plus the tools of the system tests: Prometheus, Python with venv, curl, Chromium,
 #           Apache with mod_auth_openidc, nginx and HAProxy (the tests start them with their own configurations; no
 #           service is set up), rpm and Ansible, age, the VOMS clients, oidc-agent, XRootD, Samba, 389 DS,
@@ -50,8 +50,8 @@ have_clang_headers() {
 
 python_ready() { python3 -c 'import ensurepip, venv, sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; }
 
-# playwright-core wants Node 20.
-node_ready() { have npm && node -e 'process.exit(parseInt(process.version.slice(1)) < 20 ? 1 : 0)' 2>/dev/null; }
+# The version that tests/web/package.json requires.
+node_ready() { have npm && node -e 'process.exit(parseInt(process.version.slice(1)) < 26 ? 1 : 0)' 2>/dev/null; }
 # System binaries are not on every user's PATH.
 have_tool() { have "$1" || [[ -x /usr/sbin/$1 || -x /sbin/$1 ]]; }
 have_openidc() {
@@ -71,7 +71,6 @@ if { wants test || wants package; } && ! python_ready; then missing+=(python3-ve
 # Browsers and relying parties. Without apt-get to install them, the tests that need them are listed as not exercised.
 clients=()
 if wants bench; then
-    node_ready || clients+=(nodejs npm)
     have_tool strace || clients+=(strace)
     have zstd || clients+=(zstd)
     have_tool slapd || clients+=(slapd)
@@ -151,6 +150,13 @@ if [[ $level == verify ]] && ! { have cargo-fmt && have cargo-clippy && cargo fm
         say "rustfmt or clippy is missing: install the packages of your Rust distribution, then run this again"
         exit 1
     fi
+fi
+
+# ---- Node.js: not installed by this script, because the packages of distributions are too old ------------------------
+
+if wants bench && ! node_ready; then
+    say "Node.js 26 or newer with npm is needed (found: $(node --version 2>/dev/null || echo none)); install it (https://nodejs.org), then run this again"
+    exit 1
 fi
 
 # ---- Prometheus and promtool: extracted from their package, because installing it would start a server ---------------
@@ -234,10 +240,6 @@ if have apt-get && (($(id -u) == 0)); then
     fi
     if wants test && ! python_ready; then
         say "Python 3.11 or newer with venv is needed, $(python3 --version 2>&1 | head -n 1) was found"
-        exit 1
-    fi
-    if wants test && ! node_ready; then
-        say "Node 20 or newer with npm is needed, $(node --version 2>&1 | head -n 1) was found"
         exit 1
     fi
     exec scripts/rocksdb.sh

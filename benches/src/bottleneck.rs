@@ -71,10 +71,8 @@ impl CpuMeter {
 
     pub(crate) fn stop(&self) -> CpuUsage {
         let elapsed = self.start.elapsed().as_secs_f64();
-        let total = total_busy_time()
-            .zip(self.busy_at_start)
-            .map(|(now, before)| now.saturating_sub(before))
-            .unwrap_or_default();
+        let total =
+            total_busy_time().zip(self.busy_at_start).map_or_default(|(now, before)| now.saturating_sub(before));
         let load = cpu_time(std::process::id()).saturating_sub(self.generator_at_start);
         let cpus = f64::from(u32::try_from(total_cpus()).unwrap_or(1));
         CpuUsage { machine: total.as_secs_f64() / elapsed / cpus, generator: load.as_secs_f64() / elapsed }

@@ -70,7 +70,7 @@ pub(crate) async fn run(
         }
         runs.add(measure(cluster, plan).await?);
     }
-    let delay = plan.flush_delay.map(|delay| format!(", flush + {}", format_duration(delay))).unwrap_or_default();
+    let delay = plan.flush_delay.map_or_default(|delay| format!(", flush + {}", format_duration(delay)));
     let name =
         format!("durable transactions, {} in flight, one follower{delay}{}", plan.in_flight, cluster.protocol_suffix());
     let mut row = ResultRow::from_durable_runs(name, &runs, flush, plan.flush_delay)?;

@@ -112,7 +112,7 @@ async fn mint_revocation_requests(cluster: &BenchCluster) -> anyhow::Result<RefC
 /// Builds a row that reports the longest write gap of the median run.
 fn build_gap_row(name: &str, mut runs: Vec<ClientObservations>, extra: &str) -> ResultRow {
     runs.sort_by_key(ClientObservations::longest_gap);
-    let worst = runs.last().map(ClientObservations::longest_gap).unwrap_or_default();
+    let worst = runs.last().map_or_default(ClientObservations::longest_gap);
     let sum_failures = |select: fn(&ClientObservations) -> [usize; 2]| {
         runs.iter().map(select).fold([0, 0], |[first, second], [once, twice]| [first + once, second + twice])
     };
@@ -120,8 +120,8 @@ fn build_gap_row(name: &str, mut runs: Vec<ClientObservations>, extra: &str) -> 
     let [write_once, write_twice] = sum_failures(|observations| observations.write_failures.get());
     let token_requests: usize = runs.iter().map(|observations| observations.token_requests.get()).sum();
     let median_value = runs.get(runs.len() / 2);
-    let limit = median_value.map(|observations| observations.bottleneck.borrow().clone()).unwrap_or_default();
-    let median_value = median_value.map(ClientObservations::longest_gap).unwrap_or_default();
+    let limit = median_value.map_or_default(|observations| observations.bottleneck.borrow().clone());
+    let median_value = median_value.map_or_default(ClientObservations::longest_gap);
     ResultRow::new(format!("{name}: write outage"), median_value.as_secs_f64() * 1e3, "ms")
         .with_bottleneck(limit)
         .with_comparison(&format!("worst of {REPETITIONS} runs: {:.0} ms{extra}", worst.as_secs_f64() * 1e3))

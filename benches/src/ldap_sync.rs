@@ -16,7 +16,7 @@ use crate::{load, runner};
 const IN_FLIGHT: usize = 64;
 /// The number of groups. Each user is in one of them.
 const GROUPS: usize = 50;
-const SYNC_TIMEOUT: Duration = Duration::from_secs(1800);
+const SYNC_TIMEOUT: Duration = Duration::from_mins(30);
 
 /// The measurements of one sync.
 struct SyncRun {

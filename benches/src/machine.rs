@@ -76,7 +76,7 @@ fn process_time(pid: u32) -> Option<ProcessTime> {
 
 /// Returns the CPU time that a process has used.
 pub(crate) fn cpu_time(pid: u32) -> Duration {
-    process_time(pid).map(|time| time.own).unwrap_or_default()
+    process_time(pid).map_or_default(|time| time.own)
 }
 
 /// The CPU time of each thread of a process. It is exact to the nanosecond, while [`cpu_time`] counts in ticks of 10 ms.
@@ -149,11 +149,9 @@ impl MachineMonitor {
 
     /// Returns the observed load. Call it only after every child process has been waited for.
     pub(crate) fn stop(&self) -> MachineLoad {
-        let benchmark_time = process_time(std::process::id()).map(|time| time.own + time.children).unwrap_or_default();
-        let total = total_busy_time()
-            .zip(self.busy_at_start)
-            .map(|(now, before)| now.saturating_sub(before))
-            .unwrap_or_default();
+        let benchmark_time = process_time(std::process::id()).map_or_default(|time| time.own + time.children);
+        let total =
+            total_busy_time().zip(self.busy_at_start).map_or_default(|(now, before)| now.saturating_sub(before));
         let cpus = u32::try_from(total_cpus()).unwrap_or(1);
         let share = total.saturating_sub(benchmark_time).as_secs_f64() / (self.started.elapsed() * cpus).as_secs_f64();
         MachineLoad {

@@ -106,7 +106,7 @@ pub(crate) async fn measure_rotation(
 ) -> anyhow::Result<f64> {
     let RotationPlan { in_flight, flush_delay: delay, flush_latency } = plan;
     let runs = measure(cluster, families, in_flight, RefreshMode::Rotate).await?;
-    let added = delay.map(|delay| format!(", flush + {}", format_duration(delay))).unwrap_or_default();
+    let added = delay.map_or_default(|delay| format!(", flush + {}", format_duration(delay)));
     let name = format!("refresh with rotation, {in_flight} in flight, both followers{added}");
     let rate = runs.median()?.stats.per_second;
     let row =

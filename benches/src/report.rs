@@ -114,7 +114,7 @@ impl ResultRow {
         flush: FlushLatency,
         delay: Option<Duration>,
     ) -> anyhow::Result<Self> {
-        let added = delay.map(|delay| format!(" + {}", format_duration(delay))).unwrap_or_default();
+        let added = delay.map_or_default(|delay| format!(" + {}", format_duration(delay)));
         let comparison =
             format!("fdatasync p50 {} p99 {}{added}", format_duration(flush.p50), format_duration(flush.p99));
         let run = runs.median()?;
@@ -241,8 +241,7 @@ impl Report {
     }
 
     pub(crate) fn print(&self, heading: &str, machine_load: &MachineLoad) -> io::Result<()> {
-        let format_spread =
-            |row: &ResultRow| row.spread.map(|(from, to)| format!("{from:.0}–{to:.0}")).unwrap_or_default();
+        let format_spread = |row: &ResultRow| row.spread.map_or_default(|(from, to)| format!("{from:.0}–{to:.0}"));
         let column_width = |column: fn(&ResultRow) -> &str| {
             self.rows.iter().map(|row| column(row).chars().count()).max().unwrap_or_default()
         };

@@ -201,8 +201,7 @@ fn format_rejection(status: u16, kind: Option<&str>, detail: &str, request_subje
     let subject = request_subject
         .innermost()
         .filter(|_| !matches!(status, 401 | 403))
-        .map(|subject| format!("{subject}: "))
-        .unwrap_or_default();
+        .map_or_default(|subject| format!("{subject}: "));
     format!("{subject}{}", lowercase_first(detail))
 }
 

@@ -78,10 +78,7 @@ async fn exchange(request: RequestBuilder, server_url: &Url) -> Result<(u16, Opt
         // The request's URL may contain a secret.
         let error = error.without_url();
         let cause = std::iter::successors(Some(&error as &dyn std::error::Error), |error| error.source()).last();
-        CliError::Unreachable {
-            endpoint: server_url.to_string(),
-            reason: cause.map(ToString::to_string).unwrap_or_default(),
-        }
+        CliError::Unreachable { endpoint: server_url.to_string(), reason: cause.map_or_default(ToString::to_string) }
     };
     let mut response = request.send().await.map_err(unreachable_error)?;
     let mut body = Vec::new();

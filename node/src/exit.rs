@@ -18,7 +18,6 @@ pub const DISK: u8 = 74;
 pub const CONFIG: u8 = 78;
 
 /// Returns the exit code for an error.
-#[must_use]
 pub fn code_for(error: &anyhow::Error) -> ExitCode {
     let code = error.chain().find_map(|cause| {
         let fatal_code = cause.downcast_ref().and_then(code_for_fatal_error);

@@ -43,7 +43,7 @@ impl HealthAssessment {
     #[must_use]
     pub fn new(phase: NodePhase, health: Option<&NodeHealth>) -> Self {
         let live = health.is_none_or(|health| health.storage_ok);
-        Self { phase, live, checks: health.map(build_checks).unwrap_or_default() }
+        Self { phase, live, checks: health.map_or_default(build_checks) }
     }
 
     /// Returns whether the node should receive requests.

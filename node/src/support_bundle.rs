@@ -93,8 +93,8 @@ fn describe_machine(data_dir: &Path) -> HostInfo {
         load: read("/proc/loadavg"),
         memory_bytes: resources::memory_limit(),
         memory_used_bytes: resources::memory_used().unwrap_or_default(),
-        disk_bytes: disk.as_ref().map(|disk| disk.f_blocks * disk.f_frsize).unwrap_or_default(),
-        disk_free_bytes: disk.map(|disk| disk.f_bavail * disk.f_frsize).unwrap_or_default(),
+        disk_bytes: disk.as_ref().map_or_default(|disk| disk.f_blocks * disk.f_frsize),
+        disk_free_bytes: disk.map_or_default(|disk| disk.f_bavail * disk.f_frsize),
     }
 }
 

@@ -126,7 +126,7 @@ impl Cluster {
         sections: &str,
         permit: Option<OwnedSemaphorePermit>,
     ) -> Result<Self> {
-        let extra = setup.snapshot_bytes.map(|bytes| format!("debug_snapshot_bytes = {bytes}")).unwrap_or_default();
+        let extra = setup.snapshot_bytes.map_or_default(|bytes| format!("debug_snapshot_bytes = {bytes}"));
         let specs = (0..setup.nodes + setup.spare_nodes)
             .map(|_| {
                 Ok(NodeSpec {
@@ -459,7 +459,6 @@ impl Cluster {
 }
 
 impl Drop for Cluster {
-    #[expect(clippy::print_stderr, reason = "a failed test shows what its nodes said")]
     fn drop(&mut self) {
         if self.finished {
             return;

@@ -180,7 +180,6 @@ impl ExternalProgram {
     }
 }
 
-#[expect(clippy::print_stdout, reason = "what a script says is shown when its test fails")]
 fn print_script_line(line: &str) {
     println!("{line}");
 }

@@ -42,7 +42,6 @@ impl HtmlForm {
     }
 }
 
-#[expect(clippy::unwrap_used, reason = "the patterns are constants, and a test compiles them")]
 fn compile_regex(text: &str) -> Regex {
     Regex::new(text).unwrap()
 }

@@ -95,7 +95,7 @@ impl Node {
         } else {
             format!("certificate = '{}'\nkey = '{}'", certificate.display(), key.display())
         };
-        let advertise = peer_advertise.map(|address| format!("advertise = '{address}'\n")).unwrap_or_default();
+        let advertise = peer_advertise.map_or_default(|address| format!("advertise = '{address}'\n"));
         let config = format!(
             "[node]\ndata_dir = '{}'\n{node}\n[https]\nlisten = ['{https}']\n{tls_config}\n\
              [peer]\nlisten = '{peer}'\n{advertise}[log]\nlevel = 'info,openraft=warn'\n{sections}",
@@ -123,7 +123,7 @@ impl Node {
     /// Returns everything that the node wrote to standard output and standard error, across all restarts.
     #[must_use]
     pub fn log(&self) -> String {
-        fs::read(self.log_path()).map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).unwrap_or_default()
+        fs::read(self.log_path()).map_or_default(|bytes| String::from_utf8_lossy(&bytes).into_owned())
     }
 
     /// Starts the process, optionally with a join token, without waiting for it.

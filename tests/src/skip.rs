@@ -6,7 +6,6 @@ use anyhow::{Result, ensure};
 ///
 /// # Errors
 /// When skipping is not allowed (`WOAD_REQUIRE_ALL=1`).
-#[expect(clippy::print_stderr, reason = "a test that proves nothing must say so")]
 pub fn skip_test(reason: &str) -> Result<()> {
     ensure!(std::env::var_os("WOAD_REQUIRE_ALL").is_none_or(|value| value != "1"), "{reason}");
     eprintln!("not exercised: {reason}");

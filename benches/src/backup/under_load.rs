@@ -45,7 +45,7 @@ async fn measure_during_backup(
     requests: &[RequestSpec],
 ) -> anyhow::Result<RunStats> {
     /// A backup that takes longer than this has failed.
-    const BACKUP_TIMEOUT: Duration = Duration::from_secs(1800);
+    const BACKUP_TIMEOUT: Duration = Duration::from_mins(30);
     let mut backup = tokio::process::Command::from(backup_dir.backup_command(node)?);
     let mut backup = backup.stdout(std::process::Stdio::null()).kill_on_drop(true).spawn()?;
     let ended = Cell::new(false);

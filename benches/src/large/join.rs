@@ -11,7 +11,7 @@ use crate::report::{Report, ResultRow};
 use super::disk_usage::used_mib;
 
 /// A join that takes longer than this has failed.
-const JOIN_TIMEOUT: Duration = Duration::from_secs(1200);
+const JOIN_TIMEOUT: Duration = Duration::from_mins(20);
 
 /// Runs the benchmark and adds its row. The cluster has four nodes afterwards.
 pub(crate) async fn run(cluster: &mut BenchCluster, report: &mut Report) -> anyhow::Result<()> {

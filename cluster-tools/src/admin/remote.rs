@@ -302,7 +302,9 @@ mod tests {
         let message = error_from_listener("https", |mut stream| {
             let generated = rcgen::generate_simple_self_signed(vec!["127.0.0.1".to_owned()]).unwrap();
             let key = rustls::pki_types::PrivateKeyDer::Pkcs8(generated.signing_key.serialize_der().into());
-            let config = rustls::ServerConfig::builder().with_no_client_auth();
+            let provider = std::sync::Arc::new(rustls::crypto::aws_lc_rs::default_provider());
+            let config = rustls::ServerConfig::builder_with_provider(provider);
+            let config = config.with_safe_default_protocol_versions().unwrap().with_no_client_auth();
             let config = config.with_single_cert(vec![generated.cert.der().clone()], key).unwrap();
             let mut connection = rustls::ServerConnection::new(std::sync::Arc::new(config)).unwrap();
             let _ = connection.complete_io(&mut stream);

@@ -90,7 +90,7 @@ pub(super) fn match_args(
         slot.option_args(&argv).any(|word| word == "--realm" || word.as_encoded_bytes().starts_with(b"--realm="));
     if has_realm_option && slot.is_positional {
         let matches = parse(&slot.insert_realm(&argv, OsStr::new(PLACEHOLDER_REALM))?)?;
-        let realm = find_value(&matches, REALM_OPTION).map(OsString::from).unwrap_or_default();
+        let realm = find_value(&matches, REALM_OPTION).map_or_default(OsString::from);
         return parse(&slot.insert_realm(&argv, &realm)?).map(complete_line);
     }
     let error = match parse(&argv) {

@@ -145,7 +145,7 @@ fn hide_global_options(command: Command, globals: &[Arg]) -> Command {
     let is_declared = |arg: &&Arg| command.get_arguments().any(|own| own.get_id() == arg.get_id());
     let unused: Vec<Arg> = globals.iter().filter(|arg| !is_declared(arg)).cloned().collect();
     let names: Vec<String> = unused.iter().filter_map(|arg| Some(format!("--{}", arg.get_long()?))).collect();
-    let before = command.get_after_help().map(|text| format!("{text}\n\n")).unwrap_or_default();
+    let before = command.get_after_help().map_or_default(|text| format!("{text}\n\n"));
     let help = format!("{before}These options have no effect here: {}", names.join(", "));
     command.args(unused.into_iter().map(|arg| arg.hide(true))).after_help(help)
 }
@@ -183,7 +183,7 @@ fn decorate(command: Command, path: &str, stale: Option<&Arg>) -> Command {
     if examples.is_empty() {
         return with_optional_realm(command, path);
     }
-    let before = command.get_after_help().map(|text| format!("{text}\n\n")).unwrap_or_default();
+    let before = command.get_after_help().map_or_default(|text| format!("{text}\n\n"));
     with_optional_realm(command.after_help(format!("{before}Example:{examples}")), path)
 }
 

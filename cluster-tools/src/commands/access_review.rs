@@ -229,7 +229,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: ReviewCommand) -> R
             let ReviewArgs { realm, id } = &args.campaign;
             let response = operator.call(ApiCall::new(&REVIEWS, &[realm])).await?;
             let review = held_reviews(&response).find(|review| format_cell(review, "id") == id.to_string());
-            let counts = review.map(|review| format!(" ({})", format_held_counts(review))).unwrap_or_default();
+            let counts = review.map_or_default(|review| format!(" ({})", format_held_counts(review)));
             args.confirm(operator, &format!("Revoke every unanswered entry of access review {id}{counts}?")).await?;
             let message = format!("access review {id} is revoking its unanswered entries");
             operator.call_and_report(ApiCall::new(&APPROVE_REVIEW, &[realm, &id.to_string()]), message).await

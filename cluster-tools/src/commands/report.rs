@@ -97,9 +97,8 @@ pub(super) async fn show(
 ) -> Result<(), CliError> {
     let report = fetch_all_pages(operator, call).await?;
     let names: Vec<String> = array_field(&report, "columns").iter().map(csv::value_to_text).collect();
-    let to_cells = |row: &Value| {
-        names.iter().map(|name| row.get(name).map(csv::value_to_text).unwrap_or_default()).collect::<Vec<_>>()
-    };
+    let to_cells =
+        |row: &Value| names.iter().map(|name| row.get(name).map_or_default(csv::value_to_text)).collect::<Vec<_>>();
     let rows = array_field(&report, "rows");
     if report_format.csv {
         write_stdout(

@@ -46,7 +46,7 @@ enum MatchingMode {
 
 /// Returns a value's name in the API, which is upper case as in INDIGO IAM.
 fn to_api_name(value: &impl ValueEnum) -> String {
-    value.to_possible_value().map(|value| value.get_name().to_ascii_uppercase()).unwrap_or_default()
+    value.to_possible_value().map_or_default(|value| value.get_name().to_ascii_uppercase())
 }
 
 #[derive(Args)]

@@ -168,7 +168,7 @@ async fn set(operator: &OperatorContext, args: SetRuleArgs) -> Result<(), CliErr
     if old_index.is_none() && (condition.is_none() || action.is_none()) {
         return Err(CliError::Usage("a new rule needs --if CONDITION and --action ACTION".to_owned()));
     }
-    let old = old_index.map(|index| rules.remove(index)).unwrap_or_default();
+    let old = old_index.map_or_default(|index| rules.remove(index));
     let action = action.unwrap_or(old.action);
     let message =
         message.unwrap_or_else(|| if action.eq_ignore_ascii_case("deny") { old.message } else { String::new() });

@@ -92,10 +92,10 @@ pub(super) fn write(path: &Path, cluster: &DemoCluster, demo: &DemoOutcome) -> R
         values.push((SOCKET_VARIABLE, node.socket_path().to_string_lossy().into_owned()));
     }
     for (variable, node) in ShellVariable::PIDS.into_iter().zip(&cluster.nodes) {
-        let pid = cluster.processes.pid(node.number).map(|pid| pid.to_string()).unwrap_or_default();
+        let pid = cluster.processes.pid(node.number).map_or_default(|pid| pid.to_string());
         values.push((variable.name(), pid));
     }
-    let bin_dir = std::env::current_exe()?.parent().map(Path::to_owned).unwrap_or_default();
+    let bin_dir = std::env::current_exe()?.parent().map_or_default(Path::to_owned);
     private_file::replace(path, &render(&values, &bin_dir))
         .map_err(|source| DemoError::File { path: path.to_owned(), source })
 }

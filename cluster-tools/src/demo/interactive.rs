@@ -23,12 +23,12 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// Returns the sign-in URL. The browser has to trust the demo's certificate authority, or the user has to ignore its
 /// warning.
 pub(super) fn sign_in_url(cluster: &DemoCluster) -> String {
-    cluster.nodes.first().map(|node| format!("{}/home", node.url)).unwrap_or_default()
+    cluster.nodes.first().map_or_default(|node| format!("{}/home", node.url))
 }
 
 /// Returns the URL of the admin console.
 pub(super) fn console_url(cluster: &DemoCluster) -> String {
-    cluster.nodes.first().map(|node| user_flows::console_url(node)).unwrap_or_default()
+    cluster.nodes.first().map_or_default(|node| user_flows::console_url(node))
 }
 
 /// Chooses the node to suggest killing, and returns whether it is the leader. Prefers the leader, unless that is the

@@ -38,7 +38,7 @@ impl BackupName {
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let (time_ms, rest) = parse_timestamp(text)?;
         let (index, suffix) = rest.split_once('-')?;
-        Some(Self { time_ms, index: parse_index(index)? }).filter(|_| is_valid_suffix(suffix))
+        is_valid_suffix(suffix).then_some(Self { time_ms, index: parse_index(index)? })
     }
 }
 

@@ -45,7 +45,7 @@ pub enum SignedDocumentError {
 }
 
 fn named(version: Option<&String>) -> String {
-    version.map(|version| format!(" ({version})")).unwrap_or_default()
+    version.map_or_default(|version| format!(" ({version})"))
 }
 
 /// The kind of document. It is part of the signed bytes, so that a segment header can never be mistaken for a manifest.

@@ -97,8 +97,7 @@ impl SubtreeConstraints {
 
     /// Returns whether a CA with these constraints may issue `certificate`, directly or through the CAs below it.
     pub(crate) fn allows(&self, certificate: &Certificate) -> bool {
-        let subject =
-            Some(GeneralName::Directory(certificate.subject.clone())).filter(|_| !certificate.subject.is_empty());
+        let subject = (!certificate.subject.is_empty()).then_some(GeneralName::Directory(certificate.subject.clone()));
         // Older certificates have the email address only in the subject.
         let has_email = certificate.alternative_names.iter().any(|name| matches!(name, GeneralName::Email(_)));
         let email = certificate

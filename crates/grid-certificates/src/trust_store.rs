@@ -80,7 +80,7 @@ mod tests {
 
     #[test]
     fn crl_is_reloaded_only_when_its_file_or_its_ca_changes() {
-        let now = UnixTime::since_unix_epoch(Duration::from_secs(1_800_000_000));
+        let now = UnixTime::since_unix_epoch(Duration::from_hours(500_000));
         let dir = TempDir::new().unwrap();
         let copy = |from: &str, to: &str| {
             let new = dir.path().join("new~");

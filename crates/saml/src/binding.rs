@@ -63,7 +63,7 @@ fn find_parameter<'a>(query: &'a str, name: &'static str) -> Result<Option<&'a s
 
 fn decode_value(pair: Option<&str>) -> String {
     let decoded = form_urlencoded::parse(pair.unwrap_or_default().as_bytes()).next();
-    decoded.map(|(_, value)| value.into_owned()).unwrap_or_default()
+    decoded.map_or_default(|(_, value)| value.into_owned())
 }
 
 impl ReceivedMessage {
@@ -103,11 +103,7 @@ impl ReceivedMessage {
     #[must_use]
     pub fn issuer(&self) -> String {
         let elements = [&self.root].into_iter().chain(self.root.children_named(ASSERTION, "Assertion"));
-        elements
-            .flat_map(|element| element.children_named(ASSERTION, "Issuer"))
-            .next()
-            .map(Element::text)
-            .unwrap_or_default()
+        elements.flat_map(|element| element.children_named(ASSERTION, "Issuer")).next().map_or_default(Element::text)
     }
 
     /// Returns whether the message claims to be a successful sign-in for which no request was sent.

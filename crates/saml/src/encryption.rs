@@ -148,7 +148,7 @@ impl<'a> EncryptedElement<'a> {
         let plaintext = plaintext.ok_or(SamlError::DecryptionFailed)?;
         // Each block that is spliced into a CBC ciphertext turns the block before it into random bytes. The parser
         // skips comments, where these bytes could otherwise be hidden.
-        xml::decode_text(plaintext)?;
+        xml::check_text(plaintext)?;
         xml::parse(plaintext, self.container.scope.clone())
     }
 }

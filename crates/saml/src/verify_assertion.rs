@@ -167,7 +167,7 @@ impl VerifiedAssertion {
             session_index: statement.attribute_or_empty("SessionIndex").to_owned(),
             session_expires_at,
             authn_instant: instant::parse_required(statement, "AuthnInstant")?,
-            authn_context_class: class.map(Element::text).unwrap_or_default(),
+            authn_context_class: class.map_or_default(Element::text),
             attributes: read_attributes(element)?,
         })
     }

@@ -120,7 +120,7 @@ impl RealmState {
             .map(|old| &old.revocations)
             .filter(|list| now_secs.saturating_sub(list.fully_fetched_at) < FULL_FETCH_INTERVAL_SECS);
         let since = base.map_or(0, |list| list.position);
-        let not_before = base.map(|list| list.not_before.clone()).unwrap_or_default();
+        let not_before = base.map_or_default(|list| list.not_before.clone());
         let mut list = RevocationList {
             not_before,
             position: u64::MAX,

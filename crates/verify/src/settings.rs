@@ -38,7 +38,7 @@ impl Settings {
             audiences: vec![audience.to_owned()],
             client: (client_id.to_owned(), client_secret.to_owned()),
             max_list_age: Duration::from_secs(300),
-            max_keys_age: Duration::from_secs(86_400),
+            max_keys_age: Duration::from_hours(24),
         }
     }
 }

@@ -75,7 +75,7 @@ impl BackupService {
     /// Returns the backup problems that need an operator's attention.
     #[must_use]
     pub fn findings(&self) -> Vec<HealthFinding> {
-        self.status_board.get().map(|status| status::findings(&status)).unwrap_or_default()
+        self.status_board.get().map_or_default(|status| status::findings(&status))
     }
 
     /// Returns the backup status as JSON for other nodes, if this node runs the schedule.

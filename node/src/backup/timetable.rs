@@ -6,7 +6,7 @@ use tokio::time::Instant;
 
 /// The delay before the first retry. It doubles with each further failure.
 const INITIAL_BACKOFF: Duration = Duration::from_secs(30);
-const MAX_BACKOFF: Duration = Duration::from_secs(15 * 60);
+const MAX_BACKOFF: Duration = Duration::from_mins(15);
 
 /// The next action of the backup schedule.
 #[derive(Clone, Debug, PartialEq, Eq)]

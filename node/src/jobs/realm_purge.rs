@@ -89,7 +89,7 @@ pub(super) async fn discard_buffered_counts(services: Services, stop: Cancellati
     while timeout(DISCARD_INTERVAL, stop.cancelled()).await.is_err() {
         let request = StoreRequest::new(RealmPurgeJob::NAME);
         let deleted = services.store.view(&request, Freshness::Local, |view| realm::list_out_of_service(view)).await;
-        for stored in deleted.map(|response| response.value).unwrap_or_default() {
+        for stored in deleted.map_or_default(|response| response.value) {
             services.stats.discard(&stored.key);
             services.tokens_by_client.discard(&stored.key);
         }

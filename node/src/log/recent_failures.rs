@@ -141,7 +141,7 @@ impl<S: Subscriber + for<'a> LookupSpan<'a>> Layer<S> for FailedRequestsLayer {
             let mut access = AccessLogVisitor { status: status.0, ..AccessLogVisitor::default() };
             event.record(&mut access);
             let reasons = request_span().and_then(|span| span.extensions_mut().remove::<LoggedReasons>());
-            record_failure(access, reasons.map(|LoggedReasons(texts)| texts).unwrap_or_default());
+            record_failure(access, reasons.map_or_default(|LoggedReasons(texts)| texts));
         } else if (metadata.fields().field("reason").is_some() || *metadata.level() <= Level::WARN)
             && let Some(span) = request_span()
         {

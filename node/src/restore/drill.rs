@@ -27,7 +27,7 @@ use crate::config::Config;
 use crate::store::StoreOptions;
 
 /// The maximum duration of a drill.
-pub(crate) const DRILL_TIMEOUT: Duration = Duration::from_secs(6 * 3600);
+pub(crate) const DRILL_TIMEOUT: Duration = Duration::from_hours(6);
 /// The interval between checks of the free disk space.
 const DISK_POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The state exists twice on disk: once as of the backup (read from it or rebuilt by replay), and once as the last
@@ -176,7 +176,7 @@ async fn run_with_limits(request: DrillRequest) -> DrillOutcome {
             () = tokio::time::sleep(DRILL_TIMEOUT) => Err(DrillError::TimedOut),
         }
     };
-    let failure = attempt.await.err().map(|failure| failure.to_string()).unwrap_or_default();
+    let failure = attempt.await.err().map_or_default(|failure| failure.to_string());
     DrillOutcome { backup: name_rx.try_recv().unwrap_or_default(), error: failure }
 }
 

@@ -78,7 +78,7 @@ fn write_reverted(reverted: &[Restriction], limit: usize, out: &mut impl Write) 
         writeln!(out, "{:>8}  {}", table_changes.len(), table_changes.first().map_or("", |first| first.table))?;
         for Restriction { realm, user, change, .. } in table_changes.iter().take(limit) {
             let realm = if realm.is_empty() { "cluster" } else { realm };
-            let user = user.as_ref().map(|(_, name)| format!("user {name}: ")).unwrap_or_default();
+            let user = user.as_ref().map_or_default(|(_, name)| format!("user {name}: "));
             writeln!(out, "          {realm}: {user}{change}")?;
         }
         if table_changes.len() > limit {
@@ -130,7 +130,7 @@ pub(super) fn write_changes(plan: &RestorePlan, args: &RestoreArgs, out: &mut im
         writeln!(out, "\nOn hold, because later changes are lost:")?;
     }
     for hold in &plan.held_deadlines {
-        writeln!(out, "{:>8}  {}", hold.count.map(|count| count.to_string()).unwrap_or_default(), hold.description)?;
+        writeln!(out, "{:>8}  {}", hold.count.map_or_default(|count| count.to_string()), hold.description)?;
     }
     writeln!(out)?;
     write_names("Taken from the last known state", &plan.kept_latest_tables, out)?;

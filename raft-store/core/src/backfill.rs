@@ -170,7 +170,7 @@ pub fn run_step(tx: &mut Tx<'_>, index_backfill: &IndexBackfill) -> Result<Backf
     if is_complete(tx, index_backfill)? {
         return Ok(BackfillProgress::Idle);
     }
-    let progress = tx.get::<Backfills>(&index_backfill.index.0)?.map(|stored| stored.row).unwrap_or_default();
+    let progress = tx.get::<Backfills>(&index_backfill.index.0)?.map_or_default(|stored| stored.row);
     let prefix = layout::row_key(index_backfill.table, &[]);
     let mut from = layout::row_key(index_backfill.table, &progress.last_key);
     if !progress.last_key.is_empty() {

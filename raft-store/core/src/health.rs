@@ -138,7 +138,7 @@ pub fn evaluate_cluster(members: &[MemberConfig], reports: &BTreeMap<u64, Member
         // An older report may predate the last election.
         let newest = reports.values().filter(|report| report.leader.is_some()).min_by_key(|report| report.age);
         let leader = newest.and_then(|report| report.leader);
-        let leader_suffix = leader.map(|leader| format!(", node {leader} is the leader")).unwrap_or_default();
+        let leader_suffix = leader.map_or_default(|leader| format!(", node {leader} is the leader"));
         let committed = voters.len() - health.pending_promotions.len();
         let voters = if committed == 1 { "1 voter".to_owned() } else { format!("{committed} voters") };
         return health.with_summary(ClusterCondition::Healthy, format!("healthy: {voters}{leader_suffix}"));

@@ -116,7 +116,7 @@ fn each_cluster_state_has_one_condition_and_a_remedy() {
         change(&mut reports);
         let health = evaluate_cluster(&members(3), &reports);
         assert_eq!((health.condition, health.summary.as_str()), (condition, summary), "{name}");
-        let first = health.findings.first().map(|finding| finding.remedy.as_str()).unwrap_or_default();
+        let first = health.findings.first().map_or_default(|finding| finding.remedy.as_str());
         assert!(first.contains(remedy), "{name}: {first}");
     }
 }

@@ -182,8 +182,7 @@ impl ClusterControl for Cluster {
                 certificate_expires_at: self
                     .credentials
                     .as_ref()
-                    .map(|is_local| is_local.tls.certificate_expiry())
-                    .unwrap_or_default(),
+                    .map_or_default(|is_local| is_local.tls.certificate_expiry()),
                 incarnation: metrics.last_log_index.unwrap_or_default() >> crate::recovery::INCARNATION_BITS,
                 rotations: self.rotations(),
             },

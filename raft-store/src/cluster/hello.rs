@@ -45,7 +45,7 @@ impl Cluster {
             version: self.version.clone(),
             applied: self.shared.applied_index().0,
             disk: self.disk_monitor.usage().space as u32,
-            address: self.own_address().map(ToString::to_string).unwrap_or_default(),
+            address: self.own_address().map_or_default(ToString::to_string),
             reports: self.outgoing_reports(),
         }
     }
@@ -88,7 +88,7 @@ impl Cluster {
             version: self.version.clone(),
             applied: self.shared.applied_index().0,
             disk: self.disk_monitor.usage().space as u32,
-            address: self.own_address().map(ToString::to_string).unwrap_or_default(),
+            address: self.own_address().map_or_default(ToString::to_string),
             reports: self.outgoing_reports(),
         };
         let others = members.into_iter().filter(|(id, _)| *id != self.node);

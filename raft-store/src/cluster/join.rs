@@ -46,7 +46,7 @@ fn store_error_to_status(error: &StoreError) -> Status {
 /// Formats the detail of the audit event for a new node.
 fn format_join_detail(address: &PeerAddress, join_options: JoinOptions) -> String {
     let reader = if join_options.read_replica { " reader" } else { "" };
-    let replaces = join_options.replaces.map(|node| format!(" replaces={node}")).unwrap_or_default();
+    let replaces = join_options.replaces.map_or_default(|node| format!(" replaces={node}"));
     format!("address={address}{reader}{replaces}")
 }
 

@@ -241,9 +241,9 @@ impl Cluster {
             return;
         }
         let confirmation = ConfirmationRow {
-            cluster_key: self.sealer.cluster_key().map(|key| key.id().0.to_vec()).unwrap_or_default(),
+            cluster_key: self.sealer.cluster_key().map_or_default(|key| key.id().0.to_vec()),
             trusted_pins: credentials.tls.trusted_pins().iter().map(|pin| pin.0.to_vec()).collect(),
-            issuer_pin: credentials.tls.issuer_pin().map(|pin| pin.0.to_vec()).unwrap_or_default(),
+            issuer_pin: credentials.tls.issuer_pin().map_or_default(|pin| pin.0.to_vec()),
         };
         if confirmation == state.confirmation {
             return;

@@ -23,7 +23,7 @@ const PADDING_KEY_BYTES: usize = MANIFEST_BYTES / 16;
 /// Maximum number of times that the padding key is written. This is enough for tens of thousands of SST files.
 const MAX_PADDING_ROUNDS: usize = 1000;
 /// How long to wait for older reads. The longest is the replica comparison, which reads the whole state slowly.
-const READ_TIMEOUT: Duration = Duration::from_secs(30 * 60);
+const READ_TIMEOUT: Duration = Duration::from_mins(30);
 /// Interval between checks whether older reads have ended.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 

@@ -37,7 +37,7 @@ pub(super) struct WalPosition {
 
 /// Returns the ID that distinguishes one kernel boot from another; empty if the system provides none.
 pub(super) fn boot_id() -> String {
-    fs::read_to_string("/proc/sys/kernel/random/boot_id").map(|id| id.trim().to_owned()).unwrap_or_default()
+    fs::read_to_string("/proc/sys/kernel/random/boot_id").map_or_default(|id| id.trim().to_owned())
 }
 
 fn wal_path(database: &Path, number: u64) -> PathBuf {

@@ -83,7 +83,7 @@ impl SnapshotCatalog {
         drop(volume.remove_dir(&data_dir.join(STAGED_DIR)));
         let mut checkpoints: Vec<(u64, PathBuf)> = Vec::new();
         for path in volume.list_dir(&dir)? {
-            let name = path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
+            let name = path.file_name().map_or_default(|name| name.to_string_lossy().into_owned());
             match name.split_once('-').and_then(|(index, _)| index.parse().ok()) {
                 Some(index) if path.extension().is_none() => checkpoints.push((index, path)),
                 _ => volume.remove_dir(&path)?,

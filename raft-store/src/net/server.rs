@@ -357,7 +357,7 @@ impl proto::peer_server::Peer for PeerService {
         self.authenticate_member(&request)?;
         let request = request.into_inner();
         let bundle = self.run_tracked(self.cluster.remove_as_leader(request.node, request.rotate)).await?;
-        Ok(Response::new(proto::RemoveResponse { bundle: bundle.map(|text| (*text).clone()).unwrap_or_default() }))
+        Ok(Response::new(proto::RemoveResponse { bundle: bundle.map_or_default(|text| (*text).clone()) }))
     }
 
     async fn cluster_key(

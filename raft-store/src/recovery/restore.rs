@@ -178,7 +178,7 @@ impl RestoreSession {
         let old = last.progress.log_id.ok_or_else(|| state_error("the last state has no position"))?;
         let incarnation = self.next_incarnation(last);
         let old_cluster_id =
-            last.view(|view| cluster_record::get(view))?.map(|record| record.id.to_string()).unwrap_or_default();
+            last.view(|view| cluster_record::get(view))?.map_or_default(|record| record.id.to_string());
         let address = self.options.peer_advertise.clone();
         // Determined at the cluster time of the restore point, because its records would count as expired later.
         let steps = point.view(domain_steps)?;

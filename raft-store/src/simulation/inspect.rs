@@ -139,7 +139,7 @@ impl Node {
         if let Some(fatal_error) = self.cluster.shared.database.fatal_errors.first() {
             return fatal_error.to_string();
         }
-        self.raft.metrics().borrow_watched().running_state.as_ref().err().map(ToString::to_string).unwrap_or_default()
+        self.raft.metrics().borrow_watched().running_state.as_ref().err().map_or_default(ToString::to_string)
     }
 
     /// Returns the vote that is stored on disk.

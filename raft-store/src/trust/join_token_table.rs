@@ -98,7 +98,7 @@ pub fn create(
         secret_hash: token.secret.hash(),
         expires_ms: expires.0,
         created_ms: now.0,
-        bound_address: bound_address.map(ToString::to_string).unwrap_or_default(),
+        bound_address: bound_address.map_or_default(ToString::to_string),
         read_replica: join_options.read_replica,
         replaces: join_options.replaces.map_or(0, |node| node.0),
     };

@@ -218,7 +218,7 @@ pub(super) struct UnwrappedKey {
 fn unwrap_key(id: u32, row: &DataKeyRow, wrapping_key: &ClusterKey) -> Result<UnwrappedKey, KeyringError> {
     let current = wrapping_key.id();
     let Some(wrapping) = row.wrappings.iter().find(|wrapping| wrapping.cluster_key == current.0) else {
-        let first = row.wrappings.first().map(|wrapping| wrapping.cluster_key.as_slice()).unwrap_or_default();
+        let first = row.wrappings.first().map_or_default(|wrapping| wrapping.cluster_key.as_slice());
         let needed = HEXLOWER.encode(first);
         return Err(KeyringError::WrongClusterKey { held: current, needed });
     };

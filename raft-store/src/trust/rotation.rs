@@ -135,7 +135,7 @@ pub fn find_in_progress(read: &impl Read, target: RotationTarget) -> Result<Opti
 /// # Errors
 /// Only an [`AbortError`], which the caller must propagate.
 pub fn load_confirmation(read: &impl Read, node: u64) -> Result<ConfirmationRow, AbortError> {
-    Ok(read.get::<Confirmations>(&node)?.map(|stored| stored.row).unwrap_or_default())
+    Ok(read.get::<Confirmations>(&node)?.map_or_default(|stored| stored.row))
 }
 
 /// Returns whether a node has confirmed the rotation's current phase.

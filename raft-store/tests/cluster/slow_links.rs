@@ -116,7 +116,7 @@ async fn a_member_whose_snapshot_takes_longer_than_the_log_is_kept_catches_up() 
     write_large_state(&node1).await;
     let store = node1.store();
     let writes = tokio::spawn(async move {
-        for id in 10_000.. {
+        for id in 10_000..=u64::MAX {
             drop(insert(&store, id, new_item(id)).await);
             tokio::time::sleep(Duration::from_millis(5)).await;
         }

@@ -4,12 +4,6 @@
 //! access rules. [`shrink()`] reduces a failing script, and [`replay`] runs one. `docs/internals/access-simulator.md`
 //! describes the checks and how to add an operation.
 
-#![expect(
-    clippy::unwrap_used,
-    clippy::indexing_slicing,
-    reason = "a panic is reported and shrunk like any other failure"
-)]
-
 mod checks;
 mod generator;
 mod model;

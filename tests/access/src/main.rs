@@ -1,7 +1,5 @@
 //! The access simulator's command line.
 
-#![expect(clippy::print_stdout, clippy::print_stderr, reason = "this program reports to a terminal")]
-
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};

@@ -4,14 +4,7 @@
 //! stable toolchain with the committed corpora, every input that ever caused a failure, and the inputs that [`mutate`]
 //! derives from them. `libfuzzer/` calls the same functions with coverage guidance (`make fuzz`).
 
-#![expect(
-    clippy::unwrap_used,
-    clippy::expect_used,
-    clippy::panic,
-    clippy::indexing_slicing,
-    clippy::missing_panics_doc,
-    reason = "a target says by a panic that its invariant is broken"
-)]
+#![expect(clippy::missing_panics_doc, reason = "a target says by a panic that its invariant is broken")]
 
 mod fixture;
 mod jws;

@@ -1,8 +1,6 @@
 //! Runs every target with its committed corpus, with every input that ever caused a failure, and with mutations of
 //! these that are the same in every run. Each input runs on a small stack, within limits on memory and CPU time.
 
-#![expect(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "a test")]
-
 use std::fs;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};

@@ -4,14 +4,7 @@
 //! its time, and send requests with [`call`]. The unit tests of `woad-identity` have their own realm, because this
 //! crate would link a second copy of the crate under test.
 
-#![expect(
-    clippy::unwrap_used,
-    clippy::expect_used,
-    clippy::panic,
-    clippy::indexing_slicing,
-    clippy::missing_panics_doc,
-    reason = "a test fails by a panic"
-)]
+#![expect(clippy::missing_panics_doc, reason = "a test fails by a panic")]
 #![expect(clippy::must_use_candidate, reason = "a test may ignore a response")]
 
 pub mod accessible_names;

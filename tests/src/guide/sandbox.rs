@@ -101,7 +101,6 @@ impl GuideSandbox {
     ///
     /// # Errors
     /// When the script fails.
-    #[expect(clippy::print_stderr, reason = "a failed test shows what happened")]
     pub fn run(&self, script: &str) -> Result<()> {
         let path = self.path().join("script");
         let log = self.path().join("script.log");

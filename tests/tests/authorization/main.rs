@@ -1,5 +1,4 @@
 //! System tests of roles, access decisions, events, configuration as code, and the token verification libraries.
-#![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
 mod authzen;
 mod client_access;

@@ -1,8 +1,6 @@
 //! Table-driven tests of bad input over the network: every row must get the expected response, and each table must
 //! leave the cluster as it was.
 
-#![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
-
 mod administration;
 mod authentication;
 mod authorization;

@@ -1,12 +1,6 @@
 //! System tests of a cluster's guarantees while its processes are stopped, replaced or partitioned. They complement the
 //! scenarios of the chaos tests (`tests/chaos`), such as killed nodes and rolling restarts.
 
-#![expect(
-    clippy::indexing_slicing,
-    clippy::print_stdout,
-    reason = "a test may stop at the first surprise and shows its figures"
-)]
-
 mod cluster_health;
 mod cluster_time;
 mod cluster_verify;

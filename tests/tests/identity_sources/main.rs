@@ -2,8 +2,6 @@
 //! Directory, a second Woad, npm's `oidc-provider`, SimpleSAMLphp and LemonLDAP.
 //! Mocks on loopback cover products that cannot run here.
 
-#![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
-
 mod active_directory;
 mod attribute_endpoint;
 mod client_documents;

@@ -1,7 +1,5 @@
 //! Tests migrating a site with `woadctl`, from dumps of a real MariaDB, exports, files and a running server.
 
-#![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
-
 mod compare;
 mod configuration;
 mod emails;

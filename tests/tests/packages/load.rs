@@ -93,6 +93,6 @@ impl LoadGenerator {
     pub(crate) async fn stop(mut self) -> LoadResults {
         self.stop.cancel();
         while self.tasks.join_next().await.is_some() {}
-        self.results.lock().map(|mut results| std::mem::take(&mut *results)).unwrap_or_default()
+        self.results.lock().map_or_default(|mut results| std::mem::take(&mut *results))
     }
 }

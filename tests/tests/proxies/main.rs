@@ -1,8 +1,6 @@
 //! Tests three nodes behind nginx and `HAProxy`, configured with the examples in `deploy/` as shipped. Only names,
 //! ports and paths are replaced.
 
-#![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
-
 mod example;
 mod fixture;
 mod lossy_link;

@@ -1,8 +1,6 @@
 //! Tests backward compatibility: all data stored by earlier releases is still readable, and every interface that they
 //! offered still exists. `tests/released` has a directory for each release.
 
-#![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
-
 mod compatibility;
 mod facts;
 mod facts_since_0_3;

@@ -1,10 +1,7 @@
 //! Tests clusters that lose everything and are restored from their backups, and backup targets that fail.
 
-#![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
-
 mod clocks;
 mod damaged;
-#[expect(clippy::unwrap_used, reason = "as in the tests that it was written for")]
 #[path = "../../../crates/backup/tests/targets/fake_s3.rs"]
 mod fake_s3;
 mod load;

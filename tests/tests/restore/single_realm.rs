@@ -1,8 +1,6 @@
 //! Three realms under load: one is restored to an earlier second and one is moved to a second cluster, with a leader
 //! killed during each. The third must not notice.
 
-#![expect(clippy::print_stdout, reason = "the test reports what it has measured")]
-
 use std::fs;
 use std::path::Path;
 use std::process::Stdio;

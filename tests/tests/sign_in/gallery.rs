@@ -17,7 +17,7 @@ use crate::sample_objects::add_sample_objects;
 use crate::sample_organisation::{Organisation, SSH_KEY, call_admin};
 
 /// The time limit for up to two hundred pages, each inspected three times, on a busy machine.
-pub(crate) const TIMEOUT: Duration = Duration::from_secs(3_000);
+pub(crate) const TIMEOUT: Duration = Duration::from_mins(50);
 
 /// Registers a client and returns its description in the form that the script expects.
 async fn register_client(cluster: &Cluster, realm: &Realm, id: &str, scope: &str, extra: Value) -> Result<Value> {

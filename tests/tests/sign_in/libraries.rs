@@ -16,7 +16,7 @@ const REDIRECT_URI: &str = "https://application.test/callback";
 const POST_LOGOUT_URI: &str = "https://application.test/goodbye";
 /// A whole visit takes two or three seconds.
 const TIMEOUT: Duration = Duration::from_secs(40);
-const BUILD_TIMEOUT: Duration = Duration::from_secs(1200);
+const BUILD_TIMEOUT: Duration = Duration::from_mins(20);
 
 async fn check_sign_in_refresh_and_logout(fixture: &Fixture, client: &Client, script: ExternalProgram) -> Result<()> {
     let input = fixture.script_input(client, REDIRECT_URI, POST_LOGOUT_URI);

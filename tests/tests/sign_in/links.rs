@@ -38,7 +38,6 @@ const MEMBER_PAGES: &str = "
     /account/security /account/tokens /account/certificates
     /account /account/data /account/groups /account/applications/own/* /rules";
 
-#[expect(clippy::unwrap_used, reason = "the patterns are constants")]
 fn compile_regex(text: &str) -> Regex {
     Regex::new(text).unwrap()
 }

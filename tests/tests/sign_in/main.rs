@@ -1,8 +1,6 @@
 //! Tests users signing in to third-party applications through the login page. Three nodes share one host name, so each
 //! request may reach a different node.
 
-#![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
-
 mod apache;
 mod certificate;
 mod chromium;

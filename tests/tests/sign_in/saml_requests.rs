@@ -191,7 +191,7 @@ async fn only_a_session_participant_can_terminate_the_session() -> Result<()> {
         ("wiki", Some(&wiki), "another-user", false),
         ("wiki", Some(&wiki), id, true),
     ] {
-        let signature = key.map(|_| saml::signature_template("_1")).unwrap_or_default();
+        let signature = key.map_or_default(|_| saml::signature_template("_1"));
         let content =
             format!("{signature}<saml:NameID>{name}</saml:NameID><samlp:SessionIndex>{index}</samlp:SessionIndex>");
         let request = build_message("LogoutRequest", from, &destination, &content);

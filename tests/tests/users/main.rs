@@ -1,8 +1,6 @@
 //! Tests users on three nodes: single-use credentials, the device flow, unique names, suspension, password guessing and
 //! permissions.
 
-#![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
-
 mod device_flow;
 mod fixture;
 mod immediate_revocation;

@@ -15,7 +15,7 @@ async fn suspend_repeatedly(fixture: Arc<Fixture>, number: usize, remaining: Arc
     let mut browser = fixture.browser();
     let mut previous: Option<TokenSet> = None;
     while let Ok(round) =
-        remaining.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |remaining| remaining.checked_sub(1))
+        remaining.try_update(Ordering::Relaxed, Ordering::Relaxed, |remaining| remaining.checked_sub(1))
     {
         let application = if round % 2 == 0 { &fixture.confidential_client } else { &fixture.public_client };
         let tokens = application.sign_in(&mut browser, fixture.https(round), &user, SCOPE).await?;

@@ -1,8 +1,6 @@
 //! Tests VOMS on three nodes with the clients used at grid sites. Also tests every access method on one node, for a
 //! user who was suspended on another.
 
-#![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
-
 mod access_methods;
 mod clients;
 mod fixture;

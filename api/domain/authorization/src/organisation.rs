@@ -102,7 +102,7 @@ pub fn set(
         Some(text) => {
             BASE64_STANDARD.decode(text).map_err(|_| AuthorizationError::invalid_field("logo", "must be in Base64"))?
         }
-        None => old.as_ref().map(|old| old.logo.clone()).unwrap_or_default(),
+        None => old.as_ref().map_or_default(|old| old.logo.clone()),
     };
     // An earlier release may have stored a logo that would be rejected today.
     if fields.logo.is_some() && !row.logo.is_empty() {

@@ -257,7 +257,7 @@ mod tests {
                 .is_ok()
         };
         let request_email = || {
-            fixture.advance_time(Duration::from_secs(1800));
+            fixture.advance_time(Duration::from_mins(30));
             request_reset_for(&fixture, "una");
             queued_emails(&fixture).remove(0)
         };

@@ -86,7 +86,7 @@ fn list_membership_page(
 /// When storage fails.
 pub fn next_batch(view: &View<'_>, realm: &RealmId, group: GroupId) -> Result<Option<ExpiryNoticeBatch>, AbortError> {
     let Some(parent) = group::get(view, realm, group)?.map(|group| group.row.parent()) else { return Ok(None) };
-    let previous_notice = load_expiry_notice(view, realm, group)?.map(|notice| notice.row).unwrap_or_default();
+    let previous_notice = load_expiry_notice(view, realm, group)?.map_or_default(|notice| notice.row);
     let now = view.now().0;
     let next_ms = if previous_notice.notifying_until_ms == 0 {
         notice_horizon_ms(view)
@@ -155,7 +155,7 @@ pub fn send_notices(
         return Ok(TxDecision::NoWrite(false));
     }
     let key = (realm.key.clone(), batch.group);
-    let now = load_expiry_notice(tx, &realm.key, batch.group)?.map(|notice| notice.row).unwrap_or_default();
+    let now = load_expiry_notice(tx, &realm.key, batch.group)?.map_or_default(|notice| notice.row);
     let name = group::full_name(tx, &realm.key, batch.group)?;
     let Some(name) = name.filter(|_| now == batch.previous_notice) else { return Ok(TxDecision::NoWrite(true)) };
     let mut notice = ExpiryNotice { notifying_until_ms: batch.covers_until_ms, ..now };

@@ -84,7 +84,7 @@ mod tests {
     }
 
     fn add_invitations(fixture: &Fixture, numbers: Range<u128>, claimant: Option<UserId>) {
-        let claimant = claimant.map(|id| id.0.to_vec()).unwrap_or_default();
+        let claimant = claimant.map_or_default(|id| id.0.to_vec());
         let row = Invitation { claimant, expires_ms: 2 * woad_test_realm::NOW_MS, ..Invitation::default() };
         for number in numbers {
             let key = (vo(), InvitationId(number.to_be_bytes()));

@@ -100,7 +100,7 @@ impl std::fmt::Debug for SetSubscriptionRequest {
 }
 
 pub(super) fn url_origin(url: &str) -> String {
-    Url::parse(url).map(|url| url.origin().ascii_serialization()).unwrap_or_default()
+    Url::parse(url).map_or_default(|url| url.origin().ascii_serialization())
 }
 
 impl SetSubscriptionRequest {
@@ -160,7 +160,7 @@ impl SetSubscriptionRequest {
             kind: self.kind.name().to_owned(),
             url: url.into(),
             events: self.events.clone(),
-            application: target_client.map(|client| client.client_id().to_string()).unwrap_or_default(),
+            application: target_client.map_or_default(|client| client.client_id().to_string()),
             groups: self
                 .groups
                 .iter()

@@ -177,7 +177,7 @@ impl ScimSource {
             && self.source.text(source_setting::EQUAL_ADDRESSES) != "refuse"
             && self.source.has_setting(source_setting::EQUAL_ADDRESSES)
         {
-            let own = domain_user::get(tx, &realm.key, id)?.map(|user| user.row.emails).unwrap_or_default();
+            let own = domain_user::get(tx, &realm.key, id)?.map_or_default(|user| user.row.emails);
             for email in std::mem::take(emails) {
                 if own.iter().any(|own| own.value.eq_ignore_ascii_case(&email.value))
                     || !is_email_taken(tx, realm, &self.source, &email.value, id)?

@@ -459,7 +459,7 @@ fn build_attributes(
 /// Returns the domain name of the user's home organisation, if the settings specify a claim for it.
 fn map_home_organization(claim: &str, claims: &Claims, notes: &mut Vec<String>) -> Option<String> {
     let received = claims.get_all(Some(claim).filter(|claim| !claim.is_empty())?).unwrap_or_default();
-    let domain = received.first().map(|domain| domain.trim().to_lowercase()).unwrap_or_default();
+    let domain = received.first().map_or_default(|domain| domain.trim().to_lowercase());
     if let Err(invalid) = (UserPatch { home_organization: Some(domain.clone()), ..UserPatch::default() }).validate() {
         notes.push(format!("{claim} was skipped: it {}", invalid.reason));
         return Some(String::new());

@@ -90,7 +90,7 @@ pub(crate) fn reassign_user(
         source_id: source.id.to_string(),
         external_id: external_id.to_owned(),
         login: old.map_or(&user.row.user_name, |old| &old.login).clone(),
-        groups: old.map(|old| old.groups.clone()).unwrap_or_default(),
+        groups: old.map_or_default(|old| old.groups.clone()),
         authenticated_ms: tx.now().0,
         ..SourceLink::default()
     });

@@ -55,12 +55,8 @@ fn load_snapshot(read: &impl Read, realm: &RealmId, id: Option<UserId>) -> Resul
         return Ok(None);
     };
     Ok(Some(AccountSnapshot {
-        name: row
-            .name
-            .as_ref()
-            .map(|name| format!("{} {}", name.given, name.family).trim().to_owned())
-            .unwrap_or_default(),
-        email: row.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
+        name: row.name.as_ref().map_or_default(|name| format!("{} {}", name.given, name.family).trim().to_owned()),
+        email: row.primary_email().map_or_default(|email| email.value.clone()),
         active: row.status()? == UserStatus::Active,
         attributes: row.attributes.into_iter().map(|attribute| (attribute.name, attribute.value)).collect(),
         groups: unchecked::group::effective_groups(read, realm, key.1)?

@@ -67,7 +67,7 @@ impl SyncPlan {
 /// When storage fails.
 pub fn load_state(read: &impl Read, source: &SourceConfig) -> Result<SyncState, AbortError> {
     let stored = read.get::<SyncStates>(&(source.realm.clone(), source.id.clone()))?;
-    Ok(stored.map(|stored| stored.row).unwrap_or_default())
+    Ok(stored.map_or_default(|stored| stored.row))
 }
 
 /// Returns the run that is due, if any. A run that was interrupted by a node failure leaves no trace and is therefore

@@ -193,8 +193,8 @@ mod tests {
         Ok(match resolve(kind, text)? {
             ResolvedPath::Extension(id) => id.to_owned(),
             ResolvedPath::Attribute { slot, sub_attribute: sub } => {
-                let sub = sub.map(|sub| format!(".{}", sub.name)).unwrap_or_default();
-                format!("{}{}{sub}", slot.extension.map(|id| format!("{id}:")).unwrap_or_default(), slot.attribute.name)
+                let sub = sub.map_or_default(|sub| format!(".{}", sub.name));
+                format!("{}{}{sub}", slot.extension.map_or_default(|id| format!("{id}:")), slot.attribute.name)
             }
         })
     }

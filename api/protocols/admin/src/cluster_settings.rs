@@ -32,9 +32,8 @@ pub(crate) struct ClusterSettingsView {
 
 impl ClusterSettingsView {
     fn load(view: &View<'_>) -> Result<Self, AbortError> {
-        let (row, revision) = cluster_settings::load_latest_version(view)?
-            .map(|stored| (stored.row, stored.revision.0))
-            .unwrap_or_default();
+        let (row, revision) =
+            cluster_settings::load_latest_version(view)?.map_or_default(|stored| (stored.row, stored.revision.0));
         Ok(Self {
             version: row.version,
             changed_ms: (row.version > 0).then_some(row.changed_ms),

@@ -185,7 +185,7 @@ pub(crate) async fn show(
         let access = call.authorize_read(view, &realm.key)?;
         let mut duplicates = Vec::new();
         for (member, matched_by) in find_duplicates(view, &realm.key, &request.row)? {
-            let user_name = access.user(member)?.map(|user| user.row.user_name).unwrap_or_default();
+            let user_name = access.user(member)?.map_or_default(|user| user.row.user_name);
             duplicates.push(PossibleDuplicateView {
                 user: member.to_string(),
                 user_name,

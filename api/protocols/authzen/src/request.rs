@@ -39,7 +39,7 @@ pub(crate) fn require_field<T>(part: Option<T>, name: &str) -> Result<T, Problem
 impl Subject {
     /// Returns the user ID, or `None` if the subject is not a user.
     pub(crate) fn into_user_id(self) -> Result<Option<String>, Problem> {
-        Ok(Some(require_field(self.id, "subject.id")?).filter(|_| self.kind == USER))
+        Ok((self.kind == USER).then_some(require_field(self.id, "subject.id")?))
     }
 }
 

@@ -55,7 +55,7 @@ pub(crate) async fn search_subjects(services: Services, call: AccessCall<SearchS
             has_more = after.is_some() && found.len() < limit && started.elapsed() < MAX_PAGE_DURATION;
             pace.pause().await;
         }
-        let next = after.filter(|_| subject.kind == USER).map(|after| after.to_string()).unwrap_or_default();
+        let next = after.filter(|_| subject.kind == USER).map_or_default(|after| after.to_string());
         let results: Vec<Value> = found.iter().map(|id| json!({ "type": USER, "id": id })).collect();
         Ok::<_, Problem>(json!({ "page": { "next_token": next, "count": results.len() }, "results": results }))
     };

@@ -78,7 +78,7 @@ fn site_not_found(id: &str) -> IamError {
 async fn load_sites(call: &AuthenticatedCall, user: UserId) -> Result<Vec<ApprovedSiteView>, IamError> {
     let sites = call.read(|view| {
         let read_access = call.authorize_read(view, Permission::ReadOwned(user))?;
-        let name = read_access.user(user)?.map(|user| user.row.user_name).unwrap_or_default();
+        let name = read_access.user(user)?.map_or_default(|user| user.row.user_name);
         Ok(read_access
             .client_access(user)?
             .clients

@@ -197,7 +197,7 @@ async fn load_written_request(
 fn load_caller_user_name(call: &AuthenticatedCall, read: &impl Read) -> Result<String, AbortError> {
     let Some(user) = call.caller.user_id() else { return Ok(String::new()) };
     let stored = call.authorize_read(read, Permission::ReadUser(user))?.user(user)?;
-    Ok(stored.map(|user| user.row.user_name).unwrap_or_default())
+    Ok(stored.map_or_default(|user| user.row.user_name))
 }
 
 async fn handle_delete(call: IamCall<(), IdPath>) -> Result<EmptyResponse<204>, IamError> {

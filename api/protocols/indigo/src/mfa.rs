@@ -143,9 +143,8 @@ async fn add_secret(call: IamCall) -> Result<FactorResponse<Json<AddSecretRespon
         name => name,
     };
     Ok(FactorResponse(offered.await?.value.map(|user_name| {
-        let data_uri = QrCode::encode(&seed.provisioning_uri(organisation, &user_name))
-            .map(|qr| qr.data_uri())
-            .unwrap_or_default();
+        let data_uri =
+            QrCode::encode(&seed.provisioning_uri(organisation, &user_name)).map_or_default(|qr| qr.data_uri());
         Json(AddSecretResponse { secret: seed.reveal(), data_uri })
     })))
 }

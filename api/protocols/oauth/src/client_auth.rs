@@ -43,7 +43,7 @@ impl ClientCheckError {
         if let Self::Proof(error) = self {
             return error.into();
         }
-        let known_id = Some(client_id).filter(|_| self != Self::Auth(ClientAuthError::UnknownClient));
+        let known_id = (self != Self::Auth(ClientAuthError::UnknownClient)).then_some(client_id);
         tracing::info!(
             "@type" = AUTH_FAILURE_EVENT,
             category = "AUTHENTICATION",

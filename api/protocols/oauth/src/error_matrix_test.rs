@@ -119,7 +119,7 @@ async fn invalid_assertion_yields_invalid_client() {
     let sign_assertion = |signing_client: &str, changes: &Value| {
         let mut claims = json!({"iss": "signer", "sub": "signer", "aud": endpoint, "jti": "one", "exp": now + 60});
         claims.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
-        let key = EncodingKey::from_secret(secret(signing_client).as_bytes());
+        let key = EncodingKey::from_secret(secret(signing_client).as_bytes()).unwrap();
         encode(&Header::new(Algorithm::HS256), &claims, &key).unwrap()
     };
     let post_assertion = async |assertion: &str| {

@@ -44,7 +44,7 @@ async fn issuing_writes_at_most_once_a_day() {
     fixture.obtain_client_token("reader", "").await;
     let before = fixture.memory_store.kv().dump();
     fixture.obtain_client_token("reader", "").await;
-    assert!(before == fixture.memory_store.kv().dump());
+    assert_eq!(before, fixture.memory_store.kv().dump());
 }
 
 #[tokio::test]
@@ -93,7 +93,7 @@ async fn revoking_another_clients_token_or_garbage_has_no_effect() {
     for presented in [token.as_str(), "garbage", "a.b.c"] {
         assert_eq!(fixture.post_form("/revoke", "watcher", &format!("token={presented}")).await.status, 200);
     }
-    assert!(before == fixture.memory_store.kv().dump());
+    assert_eq!(before, fixture.memory_store.kv().dump());
     assert!(!is_inactive(&fixture, &token).await);
 }
 

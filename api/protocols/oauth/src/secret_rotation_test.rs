@@ -36,7 +36,8 @@ async fn both_secrets_sign_client_secret_jwt_until_the_overlap_expires() {
     let status = async |secret: &str, jti: &str| {
         let audience = format!("https://{HOST_NAME}");
         let claims = json!({"iss": "signer", "sub": "signer", "aud": audience, "jti": jti, "exp": NOW_MS / 1000 + 900});
-        let assertion = encode(&Header::default(), &claims, &EncodingKey::from_secret(secret.as_bytes())).unwrap();
+        let assertion =
+            encode(&Header::default(), &claims, &EncodingKey::from_secret(secret.as_bytes()).unwrap()).unwrap();
         post(
             &fixture,
             "/token",
@@ -65,7 +66,7 @@ async fn hs256_id_token_is_signed_with_the_secret_of_the_request() {
         let tokens = post(&fixture, "/token", &format!("{grant}&client_id=web&client_secret={secret}")).await.json();
         let id_token = tokens["id_token"].as_str().unwrap();
         let (message, signature) = id_token.rsplit_once('.').unwrap();
-        let key = DecodingKey::from_secret(secret.as_bytes());
+        let key = DecodingKey::from_secret(secret.as_bytes()).unwrap();
         assert!(crypto::verify(signature, message.as_bytes(), &key, Algorithm::HS256).unwrap());
         let hinted = fixture.authorize(&format!("{WEB}&prompt=none&id_token_hint={id_token}"), Some(&cookie)).await;
         assert_eq!(hinted.redirect_parameter("error"), None);

@@ -34,7 +34,7 @@ pub(crate) fn parse(bytes: &[u8]) -> Result<Vec<XmlElement>, String> {
                 if (open.is_empty() && !elements.is_empty()) || open.len() == MAX_DEPTH {
                     return Err(format!("the XML must have a single root element and at most {MAX_DEPTH} levels"));
                 }
-                let name = String::from_utf8_lossy(element.local_name().as_ref()).into_owned();
+                let name = element.local_name().into_inner().to_owned();
                 open.push(elements.len());
                 elements.push(XmlElement { depth: open.len() - 1, name, text: String::new() });
                 continue;
@@ -47,8 +47,7 @@ pub(crate) fn parse(bytes: &[u8]) -> Result<Vec<XmlElement>, String> {
             }
             Event::Decl(declaration) => {
                 let encoding = declaration.encoding().and_then(Result::ok).unwrap_or_default().to_ascii_lowercase();
-                let encoding = String::from_utf8_lossy(&encoding);
-                if !encoding.is_empty() && !ENCODINGS.contains(&encoding.as_ref()) {
+                if !encoding.is_empty() && !ENCODINGS.contains(&encoding.as_str()) {
                     return Err(format!("the XML is declared to be {encoding}; send US-ASCII or UTF-8"));
                 }
                 continue;
@@ -56,8 +55,8 @@ pub(crate) fn parse(bytes: &[u8]) -> Result<Vec<XmlElement>, String> {
             Event::DocType(_) => return Err("XML with a document type (<!DOCTYPE) is not accepted".to_owned()),
             // An empty element is reported as a start and an end.
             Event::Comment(_) | Event::PI(_) | Event::Empty(_) => continue,
-            Event::Text(text) => text.decode().map_err(|error| error.to_string())?.into_owned(),
-            Event::CData(text) => text.decode().map_err(|error| error.to_string())?.into_owned(),
+            Event::Text(text) => text.into_inner().into_owned(),
+            Event::CData(text) => text.into_inner().into_owned(),
             Event::GeneralRef(reference) => resolve_reference(&reference)?.to_string(),
             Event::Eof => break,
         };
@@ -72,17 +71,16 @@ pub(crate) fn parse(bytes: &[u8]) -> Result<Vec<XmlElement>, String> {
 
 /// Resolves a reference such as `&lt;` or `&#60;` to its character.
 fn resolve_reference(reference: &BytesRef<'_>) -> Result<char, String> {
-    let unknown_entity =
-        || format!("the XML has the entity &{};, which is not accepted", String::from_utf8_lossy(reference));
+    let unknown_entity = || format!("the XML has the entity &{};, which is not accepted", &**reference);
     if let Some(c) = reference.resolve_char_ref().map_err(|_| unknown_entity())? {
         return Ok(c);
     }
     match &**reference {
-        b"lt" => Ok('<'),
-        b"gt" => Ok('>'),
-        b"amp" => Ok('&'),
-        b"quot" => Ok('"'),
-        b"apos" => Ok('\''),
+        "lt" => Ok('<'),
+        "gt" => Ok('>'),
+        "amp" => Ok('&'),
+        "quot" => Ok('"'),
+        "apos" => Ok('\''),
         _ => Err(unknown_entity()),
     }
 }

@@ -69,5 +69,5 @@ pub async fn generate_federation_key(
     }
     let name = realm.to_string();
     let pem = tokio::task::spawn_blocking(move || SamlKeyPairs::generate(&name, now).ok()).await.ok().flatten();
-    Ok(Zeroizing::new(pem.map(|pem| pem.as_bytes().to_vec()).unwrap_or_default()))
+    Ok(Zeroizing::new(pem.map_or_default(|pem| pem.as_bytes().to_vec())))
 }

@@ -241,7 +241,6 @@ pub async fn refresh_user(
 /// Runs [`SourceRequestContext::confirm_user`] as a [`SessionCheck`](woad_http::SessionCheck). While the source is down
 /// for longer than `keep_for`, the browser is treated as signed out instead of getting an error, so that it can sign in
 /// as another user.
-#[must_use]
 pub fn confirm_session<'a>(
     services: &'a Services,
     context: &'a RequestContext,

@@ -76,7 +76,7 @@ impl AuthAttempt {
     /// error may have occurred before it was checked.
     pub(crate) fn finish(&self, status: StatusCode) {
         let Some(attempt) = self.0.get() else { return };
-        let subject = Some(attempt.subject).filter(|_| attempt.subject_exists.load(Ordering::Relaxed));
+        let subject = attempt.subject_exists.load(Ordering::Relaxed).then_some(attempt.subject);
         if attempt.rejected.load(Ordering::Relaxed) {
             attempt.throttle.record_failure(attempt.source, subject);
             return;

@@ -31,7 +31,7 @@ pub const REFETCH_INTERVAL: Duration = Duration::from_secs(60);
 const FAILURE_BACKOFF: Duration = Duration::from_secs(10);
 /// How long a client's cached keys remain valid when they cannot be refreshed: its server may be down, or an attacker
 /// may prevent this node from reaching it.
-pub const STALE_KEYS_GRACE: Duration = Duration::from_secs(6 * 3600);
+pub const STALE_KEYS_GRACE: Duration = Duration::from_hours(6);
 /// Maximum number of clients whose keys are cached.
 const MAX_CACHED_CLIENTS: usize = 1024;
 

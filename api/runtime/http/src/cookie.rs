@@ -102,7 +102,7 @@ fn build_header(name: &str, value: &str, max_age: Option<Duration>) -> Option<He
     if !value.bytes().all(is_octet) {
         return None;
     }
-    let age = max_age.map(|age| format!("; Max-Age={}", age.as_secs())).unwrap_or_default();
+    let age = max_age.map_or_default(|age| format!("; Max-Age={}", age.as_secs()));
     HeaderValue::from_str(&format!("{name}={value}; Path=/; Secure; HttpOnly; SameSite=Lax{age}")).ok()
 }
 

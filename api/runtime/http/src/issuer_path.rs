@@ -28,7 +28,7 @@ pub(crate) async fn resolve(
 ) -> Option<(ResolvedRoute, Uri)> {
     let realm = host::find_local_realm(services, context, &parts.uri, &parts.headers).await?;
     let path = realm.row.reserved_issuers().find_map(|issuer| resolve_issuer_relative(issuer, parts.uri.path()))?;
-    let query = parts.uri.query().map(|query| format!("?{query}")).unwrap_or_default();
+    let query = parts.uri.query().map_or_default(|query| format!("?{query}"));
     let mut uri = parts.uri.clone().into_parts();
     uri.path_and_query = Some(format!("{path}{query}").parse().ok()?);
     Some((ResolvedRoute(path), Uri::from_parts(uri).ok()?))

@@ -43,7 +43,7 @@ async fn load_source_choices(request: &AuthenticatedRequest) -> Result<Vec<Input
 }
 
 fn build_inputs(lang: Lang, organisation: Option<&OrganisationView>, sources: Vec<InputChoice>) -> Vec<FormInput> {
-    let stored_value = |get: fn(&OrganisationView) -> String| organisation.map(get).unwrap_or_default();
+    let stored_value = |get: fn(&OrganisationView) -> String| organisation.map_or_default(get);
     vec![
         required_input(
             lang,

@@ -254,7 +254,7 @@ async fn adding_an_ssh_key_needs_a_recent_sign_in() {
     let fixture = Fixture::new();
     let browser = fixture.signed_in("alice").await;
     for _ in 0..2 {
-        fixture.advance_time(Duration::from_secs(16 * 60));
+        fixture.advance_time(Duration::from_mins(16));
         assert!(browser.get("/account/ssh-keys").await.location().starts_with("/login?done=again"));
     }
     let csrf = browser.get("/account").await.field_value("csrf");

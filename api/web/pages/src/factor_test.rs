@@ -245,7 +245,7 @@ async fn changing_factors_requires_recent_sign_in() {
     let fixture = Fixture::new();
     let (browser, ..) = sign_in_with_app(&fixture).await;
     let bob = fixture.signed_in("bob").await;
-    fixture.advance_time(Duration::from_secs(16 * 60));
+    fixture.advance_time(Duration::from_mins(16));
     let csrf = browser.get("/account").await.field_value("csrf");
     let step_up = format!("/login/step-up?continue={}", fixture.continuation("rp", &[]));
     let mut responses = vec![browser.get("/account/factors/add").await, bob.get(&step_up).await];

@@ -145,7 +145,7 @@ async fn form_without_this_browsers_csrf_token_does_not_sign_in() {
     assert_eq!(response.status, 303, "{}", response.text);
     let late_browser = fixture.browser();
     let page = late_browser.get("/login").await;
-    fixture.advance_time(Duration::from_secs(13 * 3600));
+    fixture.advance_time(Duration::from_hours(13));
     let response = late_browser.submit_form("/login", &page, &[("username", "alice"), ("password", PASSWORD)]).await;
     assert_eq!(response.status, 403);
 }

@@ -94,7 +94,7 @@ pub(crate) async fn render_for_account(
 ) -> Result<Response, PageError> {
     let layout = request.read(|view| request.layout(view, MenuSection::Account)).await?;
     let layout = PageLayout { failed: status.is_client_error(), ..layout };
-    let csrf = layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
+    let csrf = layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone());
     let user_id = Some(request.user_id().to_string());
     let template = ProfileFormPage { error, errors, user_id, ..page.into_page(request.lang(), layout, csrf) };
     Ok(page::render_console(status, &template))

@@ -234,7 +234,7 @@ async fn member_who_registers_again_keeps_one_account() {
     assert_eq!(browser.sign_in(&login.unwrap(), "bob", PASSWORD).await.location(), path);
     let page = browser.get(&path).await;
     assert!(page.contains_text("bl@lab.example"), "{}", page.text);
-    fixture.advance_time(std::time::Duration::from_secs(16 * 60));
+    fixture.advance_time(std::time::Duration::from_mins(16));
     let too_late = browser.post(&path, &[("csrf", &page.field_value("csrf")), ("mine", "true")]).await;
     assert_eq!(browser.sign_in(too_late.location(), "bob", PASSWORD).await.location(), path);
     let page = browser.get(&path).await;

@@ -46,7 +46,7 @@ pub(crate) async fn sign_in_url(page_request: &PageRequest) -> Result<String, Pa
 
 /// Returns the continuation of the destination that [`load`] finds; empty if there is none.
 pub(crate) fn load_continuation(page_request: &PageRequest, read: &impl Read) -> Result<String, AbortError> {
-    Ok(load(page_request, read)?.map(|target| target.continuation().to_owned()).unwrap_or_default())
+    Ok(load(page_request, read)?.map_or_default(|target| target.continuation().to_owned()))
 }
 
 /// Returns the header that clears the cookie, if the user is now being sent to the saved destination.

@@ -35,7 +35,7 @@ async fn key_removal_can_be_undone_minutes_later() {
 
     let removed = alice.submit_form_to("/account/certificates", &page, "/account/ssh-keys/remove", &[]).await;
     assert!(stored_keys(&fixture).is_empty());
-    fixture.advance_time(Duration::from_secs(5 * 60));
+    fixture.advance_time(Duration::from_mins(5));
     let page = alice.get(removed.location()).await;
     assert!(
         page.contains_text(&format!("The SSH key {fingerprint} is removed.")) && page.contains_text("Undo"),

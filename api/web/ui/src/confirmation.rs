@@ -75,7 +75,7 @@ impl AuthenticatedRequest {
     ) -> Result<Response, PageError> {
         long_text::fit_hidden_fields(&mut prompt.fields);
         let layout = self.read(|view| self.layout(view, section)).await?;
-        let csrf = layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
+        let csrf = layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone());
         let failed = !prompt.errors.is_empty();
         let user_id = self.user_id().to_string();
         let template = ConfirmationPage { layout: PageLayout { failed, ..layout }, csrf, user_id, prompt };

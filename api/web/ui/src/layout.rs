@@ -56,7 +56,7 @@ impl PageLayout {
     pub fn minimal(lang: Lang, realm: Option<&StoredRecord<Realms>>, logo_revision: Option<Revision>) -> Self {
         Self {
             lang,
-            organisation: realm.map(organisation_name).unwrap_or_default(),
+            organisation: realm.map_or_default(organisation_name),
             logo_url: logo_revision.map(|revision| format!("/woad/logo?v={}", revision.0)),
             accent: realm.and_then(|realm| realm.row.accent()),
             help_url: realm.and_then(|realm| support::href(&realm.row)),

@@ -112,8 +112,7 @@ fn accent_tag(colour: Colour) -> String {
 #[expect(clippy::unused_async, reason = "handlers are asynchronous")]
 pub async fn serve_accent(_: Services, call: AssetCall) -> Response {
     let colour = call.uri.query().and_then(|query| Colour::parse(query.strip_prefix("v=")?.split('.').next()?));
-    let (sheet, tag) =
-        colour.map(|colour| (accent::render_style_sheet(colour), accent_tag(colour))).unwrap_or_default();
+    let (sheet, tag) = colour.map_or_default(|colour| (accent::render_style_sheet(colour), accent_tag(colour)));
     serve_file(&call.uri, &call.headers, "text/css; charset=utf-8", sheet.as_bytes(), &tag)
 }
 

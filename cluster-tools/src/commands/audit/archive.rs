@@ -66,7 +66,7 @@ pub(in crate::commands) fn list_findings(chain: &Value) -> Vec<String> {
     }
     if is_true(chain, "is_too_large") {
         let count = format_cell(chain, "stored_events");
-        let argument = realm.map(|realm| format!(" {realm}")).unwrap_or_default();
+        let argument = realm.map_or_default(|realm| format!(" {realm}"));
         findings.push(format!(
             "{log} has {count} events, which every node and every backup holds: `woadctl audit archive{argument} \
              --after 90d` moves the older ones to the backup target"

@@ -136,7 +136,7 @@ impl BackupTargetArgs {
                 let status = operator.call(ApiCall::new(&STATUS, &[])).await.unwrap_or_default();
                 format_cell(&status, "cluster_id")
             }
-            None => incarnations.first().map(|incarnation| incarnation.cluster.clone()).unwrap_or_default(),
+            None => incarnations.first().map_or_default(|incarnation| incarnation.cluster.clone()),
         };
         if let Some(position) = incarnations.iter().position(|incarnation| incarnation.cluster == cluster_id) {
             return Ok(incarnations.swap_remove(position));

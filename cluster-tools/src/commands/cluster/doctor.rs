@@ -57,7 +57,7 @@ fn check_clock(status: &Value, now_ms: u64) -> Option<String> {
 
 /// Returns a message for each problem in the cluster status.
 pub(in crate::commands) fn collect_findings(status: &Value, now_ms: u64) -> Vec<String> {
-    let reported = status.get("health").map(|health| array_field(health, "findings")).unwrap_or_default();
+    let reported = status.get("health").map_or_default(|health| array_field(health, "findings"));
     let reported =
         reported.iter().map(|finding| format!("{}: {}", format_cell(finding, "what"), format_cell(finding, "remedy")));
     let mut out: Vec<String> = reported.chain(check_clock(status, now_ms)).collect();

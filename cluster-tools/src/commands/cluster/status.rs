@@ -90,7 +90,7 @@ pub(super) fn render_health(status: &Value) -> String {
 
 /// Returns a short label for a member's state.
 pub(in crate::commands) fn format_member_state(status: &Value, member: &Value) -> String {
-    let findings = status.get("health").map(|health| array_field(health, "findings")).unwrap_or_default();
+    let findings = status.get("health").map_or_default(|health| array_field(health, "findings"));
     let concerns_member = |finding: &&Value| finding.get("node") == member.get("id");
     let worst = findings.iter().filter(concerns_member).find_map(|finding| match finding.get("code")?.as_str()? {
         "silent" => {
@@ -153,7 +153,7 @@ fn render_backups(status: &Value) -> String {
     let drilled = backup_status
         .drilled_ms
         .and_then(|ms| Some(format!("{}, {}", units::format_timestamp(ms)?, units::format_relative_time(ms)?)));
-    let drilled = drilled.map(|time| format!("  last restore drill {time}\n")).unwrap_or_default();
+    let drilled = drilled.map_or_default(|time| format!("  last restore drill {time}\n"));
     let none_label = || "none yet".to_owned();
     format!(
         "\nBACKUPS in {}\n  last verified      {}\n  can be restored to {}\n{drilled}",

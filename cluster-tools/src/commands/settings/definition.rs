@@ -179,7 +179,7 @@ impl ClusterSetting {
     pub(super) fn format_value(&self, value: Option<&Value>) -> String {
         let value = value.unwrap_or(&Value::Null);
         match (self.kind, value) {
-            (ValueKind::Size, Value::Number(bytes)) => bytes.as_u64().map(format_size).unwrap_or_default(),
+            (ValueKind::Size, Value::Number(bytes)) => bytes.as_u64().map_or_default(format_size),
             (ValueKind::TextList, Value::Array(texts)) if !texts.is_empty() => {
                 texts.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(",")
             }

@@ -68,7 +68,7 @@ impl NodeService {
         // Otherwise systemd would keep restarting it.
         systemctl(&["stop", UNIT])?;
         let log = Command::new("journalctl").args(["-u", UNIT, "-o", "cat", "-n", "20", "--no-pager"]).output();
-        let log = log.map(|output| combined_output(&output)).unwrap_or_default();
+        let log = log.map_or_default(|output| combined_output(&output));
         let cause = log.lines().rev().find(|line| line.starts_with("woad: ")).unwrap_or(&log);
         Err(CliError::Aborted(format!("the node did not start: {}", cause.trim_start_matches("woad: "))))
     }

@@ -140,12 +140,11 @@ fn build_token_rows(interval: SampleInterval<'_>, members: &[Value]) -> Vec<Vec<
 
 impl TopView {
     pub(super) fn new(current: &Sample, previous: Option<&Sample>) -> Self {
-        let now_seconds =
-            SystemTime::now().duration_since(UNIX_EPOCH).map(|current| current.as_secs_f64()).unwrap_or_default();
+        let now_seconds = SystemTime::now().duration_since(UNIX_EPOCH).map_or_default(|current| current.as_secs_f64());
         let interval = previous.map(|previous| SampleInterval { previous, current });
         let members = array_field(&current.status, "members");
         let health = current.status.get("health");
-        let findings = health.map(|health| array_field(health, "findings")).unwrap_or_default();
+        let findings = health.map_or_default(|health| array_field(health, "findings"));
         let findings = findings
             .iter()
             .map(|finding| format!("- {}: {}", format_cell(finding, "what"), format_cell(finding, "remedy")));
@@ -163,7 +162,7 @@ impl TopView {
                 .chain(findings)
                 .collect(),
             nodes: members.iter().map(|member| build_node_row(current, interval, member, now_seconds)).collect(),
-            tokens: interval.map(|interval| build_token_rows(interval, members)).unwrap_or_default(),
+            tokens: interval.map_or_default(|interval| build_token_rows(interval, members)),
             backup: format!("Latest verified backup: {backup}"),
         }
     }

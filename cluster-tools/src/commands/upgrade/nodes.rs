@@ -67,7 +67,7 @@ pub(super) fn parse_nodes(status: &Value, binaries: &Value) -> Vec<NodeStatus> {
 /// Returns the reason why no node may be stopped now, if there is one. Uses each node's own report, because what the
 /// other nodes know about it may be seconds old.
 pub(super) fn find_restart_blocker(status: &Value, nodes: &[NodeStatus]) -> Option<String> {
-    let findings = status.get("health").map(|health| array_field(health, "findings")).unwrap_or_default();
+    let findings = status.get("health").map_or_default(|health| array_field(health, "findings"));
     let is_blocking = |finding: &&Value| {
         BLOCKING_FINDINGS.iter().any(|code| finding.get("code").is_some_and(|actual| actual == code))
     };

@@ -144,7 +144,7 @@ async fn restart(operator: &OperatorContext, node: &NodeStatus, timeout: Duratio
     };
     let nodes = wait_until_healthy(operator, timeout, check_restarted).await?;
     let running = nodes.iter().find(|node| node.id == id).and_then(|node| node.binary.as_ref());
-    let running = running.map(|binary| binary.running.clone()).unwrap_or_default();
+    let running = running.map_or_default(|binary| binary.running.clone());
     print_note(&format!("node {id} is back with version {running}"));
     Ok(())
 }

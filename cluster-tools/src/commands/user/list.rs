@@ -97,7 +97,7 @@ pub(crate) async fn run(operator: &OperatorContext, args: &ListUsersArgs) -> Res
     }
     operator.output.print(&output, |response| render_users(response, operator.output.is_wide()))?;
     if let Some(next) = result.next_cursor {
-        let total_suffix = result.total.map(|total| format!(" of {total}")).unwrap_or_default();
+        let total_suffix = result.total.map_or_default(|total| format!(" of {total}"));
         print_note(&format!("{count}{total_suffix} users; for the next page, add --after {next}"));
     }
     Ok(())

@@ -19,9 +19,8 @@ const SIGNER_FIELDS: [(&str, &str); 4] =
 
 /// Renders a VO, followed by any required actions.
 pub(super) fn render_vo(vo: &Value) -> String {
-    let render_section = |name: &str, names: &[(&str, &str)]| {
-        vo.get(name).map(|part| render_key_values(part, names)).unwrap_or_default()
-    };
+    let render_section =
+        |name: &str, names: &[(&str, &str)]| vo.get(name).map_or_default(|part| render_key_values(part, names));
     let mut out = format!("{}\n{}", render_key_values(vo, &VO_FIELDS), render_section("settings", &SETTINGS_FIELDS));
     for (heading, name) in [("\nSIGNS\n", "signer"), ("\nALTERNATIVE SIGNER\n", "other_signer")] {
         let signer = render_section(name, &SIGNER_FIELDS);

@@ -94,7 +94,7 @@ async fn join_node(
     let condition = format!("node {} joins and becomes a voter", node.number);
     let joined = cluster.wait_until(&condition, JOIN_TIMEOUT, async || {
         let status = member.try_call_admin(ApiCall::new(&STATUS, &[])).await;
-        let count = status.map(|status| count_voters(&status)).unwrap_or_default();
+        let count = status.map_or_default(|status| count_voters(&status));
         if count == voters { Ok(()) } else { Err(format!("{count} voters")) }
     });
     reporter.wait_with_progress(&condition, joined).await?;

@@ -67,10 +67,7 @@ pub(super) async fn run(
         killed.number,
         stats.tokens.sent,
         if stats.tokens.failures.is_empty() { "none".to_owned() } else { stats.tokens.failures.len().to_string() },
-        stats
-            .recovery_time
-            .map(|time| format!(" Writes resumed after {:.1} s.", time.as_secs_f64()))
-            .unwrap_or_default(),
+        stats.recovery_time.map_or_default(|time| format!(" Writes resumed after {:.1} s.", time.as_secs_f64())),
     ));
     let cpu_usage = cluster.step_cpu_usage();
     let mut missed_targets = find_missed_targets(&stats);

@@ -44,7 +44,7 @@ pub(super) async fn run(
                 node.number, bob.name
             )));
         }
-        let groups = info.get("wlcg.groups").map(Value::to_string).unwrap_or_default();
+        let groups = info.get("wlcg.groups").map_or_default(Value::to_string);
         reporter.print_request(node, "GET /userinfo", &format!("{}, groups {groups}", bob.name), userinfo.elapsed);
     }
 

@@ -70,7 +70,7 @@ struct OdsSheetCursor {
 }
 
 fn read_count(tag: &BytesStart<'_>, name: &str) -> Option<u64> {
-    str::from_utf8(&tag.try_get_attribute(name).ok()??.value).ok()?.trim().parse().ok()
+    tag.try_get_attribute(name).ok()??.value.trim().parse().ok()
 }
 
 impl OdsSheetCursor {
@@ -98,9 +98,9 @@ impl OdsSheetCursor {
         let mut content_bytes = None;
         for attribute in tag.attributes().with_checks(false).flatten() {
             let name = attribute.key.as_ref();
-            if name.ends_with(b":value-type") {
+            if name.ends_with(":value-type") {
                 content_bytes.get_or_insert(0);
-            } else if name.starts_with(b"office:") || name == b"table:formula" {
+            } else if name.starts_with("office:") || name == "table:formula" {
                 *content_bytes.get_or_insert(0) += attribute.value.len() as u64;
             }
         }
@@ -112,9 +112,23 @@ impl OdsSheetCursor {
     }
 }
 
+/// Replaces each byte that is not ASCII, which changes neither tags nor sizes. The XML parser only reads UTF-8, but
+/// Excel stores some parts that are not imported, such as queries, in UTF-16.
+struct AsciiReader<R>(R);
+
+impl<R: Read> Read for AsciiReader<R> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let length = self.0.read(buffer)?;
+        for byte in buffer.iter_mut().take(length).filter(|byte| !byte.is_ascii()) {
+            *byte = b'?';
+        }
+        Ok(length)
+    }
+}
+
 /// Adds one XML file of the archive to the totals. The tags of ODS and of XLSX have different names.
 fn measure_xml(file: impl Read, size: &mut WorkbookSize) -> Result<(), WorkbookError> {
-    let mut reader = quick_xml::Reader::from_reader(BufReader::new(file).take(0));
+    let mut reader = quick_xml::Reader::from_reader(BufReader::new(AsciiReader(file)).take(0));
     reader.config_mut().check_end_names = false;
     let mut sheet = OdsSheetCursor::default();
     let mut buffer = Vec::new();
@@ -129,28 +143,28 @@ fn measure_xml(file: impl Read, size: &mut WorkbookSize) -> Result<(), WorkbookE
         let (cells, text_bytes) = match event.map_err(|_| WorkbookError::Unreadable)? {
             Event::Eof => return Ok(()),
             Event::Start(tag) | Event::Empty(tag) => match (tag.name().as_ref(), tag.local_name().as_ref()) {
-                (b"table:table-row", _) => {
+                ("table:table-row", _) => {
                     sheet.start_row(&tag);
                     (0, 0)
                 }
-                (b"table:table-cell" | b"table:covered-table-cell", _) => (0, sheet.start_cell(&tag)),
-                (b"text:s", _) => (0, read_count(&tag, "text:c").unwrap_or(1)),
+                ("table:table-cell" | "table:covered-table-cell", _) => (0, sheet.start_cell(&tag)),
+                ("text:s", _) => (0, read_count(&tag, "text:c").unwrap_or(1)),
                 // The parser reserves memory for as many shared strings as the file announces.
-                (_, b"sst") if read_count(&tag, "uniqueCount") > Some(MAX_CELLS) => (u64::MAX, 0),
-                (_, b"si") => (1, 0),
+                (_, "sst") if read_count(&tag, "uniqueCount") > Some(MAX_CELLS) => (u64::MAX, 0),
+                (_, "si") => (1, 0),
                 _ => (0, 0),
             },
-            Event::End(tag) if tag.name().as_ref() == b"table:table" => {
+            Event::End(tag) if tag.name().as_ref() == "table:table" => {
                 sheet = OdsSheetCursor::default();
                 (0, 0)
             }
-            Event::End(tag) if tag.name().as_ref() == b"table:table-row" => {
+            Event::End(tag) if tag.name().as_ref() == "table:table-row" => {
                 sheet.row_repeats = 0;
                 sheet.column_repeats = 0;
                 (0, 0)
             }
             // Line breaks between the tags of an indented file are not content.
-            Event::Text(text) if text.starts_with(b"\n") && text.trim_ascii().is_empty() => (0, 0),
+            Event::Text(text) if text.starts_with('\n') && text.trim_ascii().is_empty() => (0, 0),
             Event::Text(text) => (0, text.len() as u64),
             Event::CData(text) => (0, text.len() as u64),
             Event::GeneralRef(_) => (0, 1),
@@ -208,6 +222,14 @@ mod tests {
         let sheet = row(2, &(cell(3, "abc") + &cell(16_381, ""))) + &row(1_048_574, &cell(16_384, ""));
         assert_eq!(measure(&sheet), Ok((6, 18)));
         assert_eq!(measure(&format!("<table:table>{sheet}</table:table>").repeat(2)), Ok((12, 36)));
+    }
+
+    #[test]
+    fn parts_that_are_not_in_utf_8_are_measured() {
+        let query: Vec<u8> = "\u{feff}<query>Zoë</query>".encode_utf16().flat_map(u16::to_le_bytes).collect();
+        assert_eq!(measure_xml(query.as_slice(), &mut WorkbookSize::default()), Ok(()));
+        let sheet = [b"\xff\xfe", row(1_048_575, &cell(64, "a")).as_bytes()].concat();
+        assert_eq!(measure_xml(sheet.as_slice(), &mut WorkbookSize::default()), Err(WorkbookError::TooManyCells));
     }
 
     #[test]

@@ -63,7 +63,7 @@ pub(super) fn add_signing_keys(
         return Ok(());
     };
     let set = input::read_json_object(path)?;
-    let keys = set.get("keys").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
+    let keys = set.get("keys").and_then(Value::as_array).map_or_default(Vec::as_slice);
     let text_field = |key: &Value, name: &str| key.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
     if !keys.iter().any(|key| text_field(key, "kid") == active_kid) {
         let kids: Vec<String> = keys.iter().map(|key| text_field(key, "kid")).collect();

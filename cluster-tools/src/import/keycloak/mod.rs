@@ -122,7 +122,7 @@ fn add_signing_keys(plan: &mut ImportPlan, realm: &Value) {
     });
     let mut is_signer_needed = true;
     // Very old exports have a single key at the top level.
-    let legacy_key = Some(("privateKey", realm)).filter(|_| !get_str(realm, "privateKey").is_empty());
+    let legacy_key = (!get_str(realm, "privateKey").is_empty()).then_some(("privateKey", realm));
     for (name, config) in rsa_keys
         .into_iter()
         .map(|provider| (get_str(provider, "name"), get_field(provider, "config")))

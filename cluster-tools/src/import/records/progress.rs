@@ -136,8 +136,7 @@ impl ProgressLog {
         let total = self
             .total
             .filter(|total| *total >= self.done)
-            .map(|total| format!(" of {estimate_prefix}{total}"))
-            .unwrap_or_default();
+            .map_or_default(|total| format!(" of {estimate_prefix}{total}"));
         (self.print)(&format!("{}: {}{total}", self.label, self.done));
     }
 }

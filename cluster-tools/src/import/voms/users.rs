@@ -47,7 +47,7 @@ pub(super) fn add_aup<'a>(
         .find_first(version.text("aup_id"))
         .and_then(|aup| u32::try_from(aup.number("reacceptanceperiod")?).ok());
     let (url, text) = if is_replaced {
-        (args.aup_url.clone().unwrap_or_default(), file_text.map(|text| text.replace("\r\n", "\n")).unwrap_or_default())
+        (args.aup_url.clone().unwrap_or_default(), file_text.map_or_default(|text| text.replace("\r\n", "\n")))
     } else {
         (version.text("url").to_owned(), version.text("text").to_owned())
     };

@@ -43,7 +43,7 @@ fn decode_value(attribute: &NameAttribute) -> Option<String> {
     match attribute.tag {
         super::UTF8 | super::PRINTABLE | super::IA5 => String::from_utf8(attribute.value.clone()).ok(),
         BMP => {
-            let units = attribute.value.chunks_exact(2).filter_map(|pair| <[u8; 2]>::try_from(pair).ok());
+            let units = attribute.value.as_chunks::<2>().0.iter().copied();
             String::from_utf16(&units.map(u16::from_be_bytes).collect::<Vec<_>>()).ok()
         }
         // CAs use this type for Latin-1, where each byte equals its code point.

@@ -73,7 +73,7 @@ impl AttributeCertificateSigner {
         }
         let (index, certificate) = leaf.ok_or(first_error.unwrap_or(SignerError::NoCertificate))?;
         let chain = build_chain(certificates, index);
-        let leaf = chain.first().map(Vec::as_slice).unwrap_or_default();
+        let leaf = chain.first().map_or_default(Vec::as_slice);
         Ok(Self {
             issuer: issue::encode_issuer(&certificate.subject),
             extensions: issue::encode_common_extensions(leaf, &certificate.key_id),

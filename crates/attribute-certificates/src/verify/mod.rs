@@ -111,7 +111,7 @@ impl AttributeCertificate<'_> {
         user: &ParsedCertificate<'_>,
         check: &mut impl FnMut(bool, SiteVerificationError),
     ) {
-        let format_name = |der| X500Name::from_der(der).map(|name| name.to_openssl()).unwrap_or_default();
+        let format_name = |der| X500Name::from_der(der).map_or_default(|name| name.to_openssl());
         let error = SiteVerificationError::HolderMismatch {
             certificate: format_name(self.holder),
             user: format_name(user.subject),

@@ -42,7 +42,7 @@ impl FakeS3 {
     }
 
     fn list(&self, query: &BTreeMap<String, String>) -> String {
-        let parameter = |name| query.get(name).map(String::as_str).unwrap_or_default();
+        let parameter = |name| query.get(name).map_or_default(String::as_str);
         let prefix = parameter("prefix");
         let after = parameter("continuation-token");
         let objects = self.objects.lock().unwrap();

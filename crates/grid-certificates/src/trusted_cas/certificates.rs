@@ -56,7 +56,7 @@ impl CaLoader<'_> {
 
     fn report_problems(&mut self, ca: &TrustedCa) {
         let Certificate { subject, validity: (from, until), key, .. } = &ca.certificate;
-        let file = ca.file_stems.first().map(String::as_str).unwrap_or_default();
+        let file = ca.file_stems.first().map_or_default(String::as_str);
         self.schedule_reload_after(*from);
         self.schedule_reload_after(*until);
         if *until < self.now_secs {

@@ -74,7 +74,7 @@ impl<'f> CaLoader<'f> {
     /// Selects the newest list signed with the CA's key, or failing that, with another key of the same subject.
     pub(super) fn select_crl(&mut self, ca: &TrustedCa, unusable: &UnusableCrls<'_>) -> RevocationState {
         let Certificate { subject, key, .. } = &ca.certificate;
-        let file = ca.file_stems.first().map(String::as_str).unwrap_or_default();
+        let file = ca.file_stems.first().map_or_default(String::as_str);
         let candidates = self.last_good.crls.values().filter(|list| list.issuer == *subject);
         if let Some(list) = candidates.max_by_key(|list| (list.signer == *key, list.this_update)).cloned() {
             if let Some(next) = list.next_update {

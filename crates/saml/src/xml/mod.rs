@@ -12,5 +12,5 @@ mod tests;
 pub(crate) use builder::ElementBuilder;
 pub(crate) use canonical::{Canonicalizer, InclusivePrefixes};
 pub(crate) use element::Element;
-pub(crate) use reader::{StreamLimits, XmlReader, XmlToken, decode_text, parse};
+pub(crate) use reader::{StreamLimits, XmlReader, XmlToken, check_text, parse};
 pub(crate) use scope::NamespaceScope;

@@ -89,10 +89,18 @@ fn malformed(reason: impl std::fmt::Display) -> SamlError {
     SamlError::InvalidXml(sanitize(&reason.to_string()))
 }
 
-/// Decodes UTF-8 and normalises line endings according to XML 1.0 §2.11.
-pub(crate) fn decode_text(bytes: &[u8]) -> Result<Cow<'_, str>, SamlError> {
-    let text = str::from_utf8(bytes).map_err(|_| malformed("the document is not in UTF-8"))?;
-    if bytes.iter().any(|byte| *byte < b' ' && !b"\t\n\r".contains(byte)) {
+fn not_utf8() -> SamlError {
+    malformed("the document is not in UTF-8")
+}
+
+/// Checks that bytes are UTF-8 without control characters.
+pub(crate) fn check_text(bytes: &[u8]) -> Result<(), SamlError> {
+    normalise_text(str::from_utf8(bytes).map_err(|_| not_utf8())?).map(drop)
+}
+
+/// Rejects control characters, and normalises line endings according to XML 1.0 §2.11.
+fn normalise_text(text: &str) -> Result<Cow<'_, str>, SamlError> {
+    if text.bytes().any(|byte| byte < b' ' && !b"\t\n\r".contains(&byte)) {
         return Err(malformed("the document has control characters, or is not in UTF-8"));
     }
     Ok(if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n").into() } else { text.into() })
@@ -131,10 +139,10 @@ fn parse_start_tag(start: &BytesStart<'_>, outer: NamespaceScope, limits: Stream
             return Err(SamlError::TooLarge(limits.attributes_label));
         }
         let attribute = attribute.map_err(malformed)?;
-        let name = decode_text(attribute.key.0)?;
+        let name = normalise_text(attribute.key.0)?;
         // XML 1.0 §3.3.3: whitespace is normalised before references are replaced.
         let value =
-            unescape(&decode_text(&attribute.value)?.replace(['\t', '\n'], " ")).map_err(malformed)?.into_owned();
+            unescape(&normalise_text(&attribute.value)?.replace(['\t', '\n'], " ")).map_err(malformed)?.into_owned();
         match if name == "xmlns" { Some("") } else { name.strip_prefix("xmlns:") } {
             Some("xml") if value == XML => {}
             Some(prefix) if prefix == "xml" || (name != "xmlns" && (prefix.is_empty() || value.is_empty())) => {
@@ -163,7 +171,7 @@ fn parse_start_tag(start: &BytesStart<'_>, outer: NamespaceScope, limits: Stream
     if attributes.windows(2).any(is_duplicate) {
         return Err(malformed("an attribute is duplicated"));
     }
-    let name = resolve_name(&scope, &decode_text(start.name().0)?, NameKind::Element)?;
+    let name = resolve_name(&scope, &normalise_text(start.name().0)?, NameKind::Element)?;
     Ok(Element { name, scope, own_declarations, attributes, nodes: Vec::new() })
 }
 
@@ -184,7 +192,11 @@ impl<R: BufRead> XmlReader<R> {
             if self.inner.get_ref().limit() == 0 {
                 return Err(SamlError::TooLarge(self.limits.token_label));
             }
-            return Ok(Some(match event.map_err(malformed)? {
+            let event = event.map_err(|error| match error {
+                quick_xml::Error::Encoding(_) => not_utf8(),
+                error => malformed(error),
+            })?;
+            return Ok(Some(match event {
                 Event::Start(_) if self.scopes.len() == self.limits.depth => {
                     return Err(SamlError::TooLarge(self.limits.depth_label));
                 }
@@ -198,14 +210,14 @@ impl<R: BufRead> XmlReader<R> {
                     self.scopes.pop();
                     XmlToken::End
                 }
-                Event::Text(text) => XmlToken::Text(decode_text(&text)?.into_owned()),
-                Event::CData(text) => XmlToken::Text(decode_text(&text)?.into_owned()),
+                Event::Text(text) => XmlToken::Text(normalise_text(&text)?.into_owned()),
+                Event::CData(text) => XmlToken::Text(normalise_text(&text)?.into_owned()),
                 Event::GeneralRef(name) => {
-                    XmlToken::Text(unescape(&format!("&{};", decode_text(&name)?)).map_err(malformed)?.into_owned())
+                    XmlToken::Text(unescape(&format!("&{};", normalise_text(&name)?)).map_err(malformed)?.into_owned())
                 }
                 Event::PI(instruction) => {
-                    let target = decode_text(instruction.target())?;
-                    let data = decode_text(instruction.content())?;
+                    let target = normalise_text(instruction.target())?;
+                    let data = normalise_text(instruction.content())?;
                     let data = data.trim_start_matches([' ', '\t', '\n']);
                     XmlToken::Instruction(format!("<?{target}{}{data}?>", if data.is_empty() { "" } else { " " }))
                 }

@@ -73,7 +73,7 @@ impl View<'_> {
     ) -> Result<WrittenPage<KvPair>, AbortError> {
         let prefix = [source, &query.prefix.to_bytes()].concat();
         // A cursor from elsewhere, such as another realm, must not move the start back before the prefix.
-        let from = query.after.map(|key| [source, key, &[0]].concat()).unwrap_or_default().max(prefix.clone());
+        let from = query.after.map_or_default(|key| [source, key, &[0]].concat()).max(prefix.clone());
         let indexed =
             self.kv.revision_index().and_then(|index| index.keys_since(&prefix, query.since, self.revision()));
         let examined: Vec<(Vec<u8>, Option<Vec<u8>>)> = if let Some(keys) = indexed {

@@ -105,7 +105,7 @@ fn find_objection(facts: &Facts, Admission { secret, stage }: &Admission) -> Opt
 
 /// The admin API admits only a token of `woadctl login`, with exactly its user's current permissions (ADR 0072).
 fn find_cli_objection(facts: &Facts, token: &Secret, held: &[&str]) -> Option<String> {
-    let expected = token.user.map(|user| facts.permissions(user)).unwrap_or_default();
+    let expected = token.user.map_or_default(|user| facts.permissions(user));
     if token.scopes.iter().all(|scope| scope != CLI_SCOPE) {
         Some(format!("it lacks the scope {CLI_SCOPE}"))
     } else {
@@ -146,7 +146,7 @@ fn find_excess(facts: &Facts, user: Option<UserId>, token: &TokenContent) -> Opt
     };
     let can_carry_roles = token.audience == token.client
         || facts.rules.contains(&Rule::RoleAudience(token.client.clone(), token.audience.clone()));
-    let roles = user.filter(|_| can_carry_roles).map(|user| facts.app_roles(user)).unwrap_or_default();
+    let roles = user.filter(|_| can_carry_roles).map_or_default(|user| facts.app_roles(user));
     let scope =
         token.scopes.iter().find(|scope| SCOPES.iter().any(|(known, _)| known == scope) && !allows_scope(scope));
     let role = token.roles.iter().find(|role| !roles.contains(role));

@@ -186,7 +186,7 @@ impl RealmCopy<'_> {
                 .iter()
                 .any(|(id, facts)| !facts.source.is_empty() && self.facts.is_within(*id, group.key.1))
             {
-                let parent = group.row.parent().map(|id| new_id(id).0.to_vec()).unwrap_or_default();
+                let parent = group.row.parent().map_or_default(|id| new_id(id).0.to_vec());
                 self.put::<Groups>(&(vo(), new_id(group.key.1)), &Group { parent, ..group.row });
             }
         }

@@ -104,10 +104,9 @@ impl Authority {
 
     /// Returns whether the actor may give and take the roles that are assigned to a group.
     pub(crate) fn can_grant_roles_of(&self, facts: &Facts, group: GroupId) -> bool {
-        let permanent = self
-            .user
-            .map(|user| facts.app_roles_during(user, |period| period.contains(facts.now) && period.end == u64::MAX))
-            .unwrap_or_default();
+        let permanent = self.user.map_or_default(|user| {
+            facts.app_roles_during(user, |period| period.contains(facts.now) && period.end == u64::MAX)
+        });
         let mut assigned = facts.assignments.keys().filter(|(holder, _)| *holder == RoleHolder::Group(group));
         self.is_administrator()
             || assigned.all(|(_, role)| matches!(role, AnyRole::Application(role) if permanent.contains(role)))

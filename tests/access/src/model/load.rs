@@ -72,7 +72,7 @@ impl Facts {
             if row.status()? == UserStatus::Deleting {
                 continue;
             }
-            let factors = view.get::<SecondFactors>(&user.key)?.map(|stored| stored.row).unwrap_or_default();
+            let factors = view.get::<SecondFactors>(&user.key)?.map_or_default(|stored| stored.row);
             let end_time = Period::from_stored(0, row.end_time_ms).end;
             let attribute = row.attributes.iter().find(|attribute| attribute.name == Condition::ATTRIBUTE.0);
             let link = row.managed.as_deref();

@@ -327,7 +327,7 @@ impl ScenarioRun {
         let start = Instant::now();
         while self.node_mut(index)?.is_running()? {
             ensure!(start.elapsed() < DETECTION_TIMEOUT, "a node neither opens its store nor exits");
-            let body = self.node(index)?.admin.get("/metrics").await.map(|response| response.body).unwrap_or_default();
+            let body = self.node(index)?.admin.get("/metrics").await.map_or_default(|response| response.body);
             let last =
                 body.lines().find_map(|line| line.strip_prefix("woad_raft_last_log_index ")?.parse::<u64>().ok());
             if last.is_some() {

@@ -82,7 +82,7 @@ impl Cgroup {
 
 impl Drop for Cgroup {
     fn drop(&mut self) {
-        let parent = self.0.parent().map(PathBuf::from).unwrap_or_default();
+        let parent = self.0.parent().map_or_default(PathBuf::from);
         for pid in std::fs::read_to_string(self.0.join("cgroup.procs")).unwrap_or_default().lines() {
             let _ = std::fs::write(parent.join("cgroup.procs"), pid);
         }

@@ -60,7 +60,7 @@ impl ScenarioRun {
                 .iter()
                 .rev()
                 .find(|history| history.introspections.iter().any(|(_, _, active)| *active));
-            live.map(|history| history.token.clone()).unwrap_or_default()
+            live.map_or_default(|history| history.token.clone())
         };
         // The node cannot know a code that was issued elsewhere during the partition. Rejecting it would be a result
         // too.

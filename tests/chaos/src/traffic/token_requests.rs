@@ -16,7 +16,7 @@ impl Worker {
             let (interval, response) =
                 timed(target.https.request_token(&self.participants.client, "storage.read:/")).await;
             self.recorder.record_read(&response);
-            let status = response.map(|response| response.status).unwrap_or_default();
+            let status = response.map_or_default(|response| response.status);
             self.recorder.lock().token_requests.push(RequestRecord { node, interval, status });
         }
     }
@@ -26,7 +26,7 @@ impl Worker {
         while self.sleep_unless_stopped(JWKS_INTERVAL).await {
             let (interval, response) = timed(target.https.get("/jwk")).await;
             self.recorder.record_read(&response);
-            let status = response.map(|response| response.status).unwrap_or_default();
+            let status = response.map_or_default(|response| response.status);
             self.recorder.lock().jwks_requests.push(RequestRecord { node, interval, status });
         }
     }

@@ -25,7 +25,7 @@ const PROXIES: [&[u8]; 4] = [
     include_bytes!("../../../voms/proxies/vomsproxy_cserver.pem"),
 ];
 /// A time in 2027.
-const NOW: UnixTime = UnixTime::since_unix_epoch(Duration::from_secs(1_800_000_000));
+const NOW: UnixTime = UnixTime::since_unix_epoch(Duration::from_hours(500_000));
 
 static TRUSTED_CAS: LazyLock<TrustedCas> = LazyLock::new(|| {
     let dir = tempfile::tempdir().unwrap();

@@ -50,7 +50,7 @@ pub fn target(data: &[u8]) {
         assert_eq!(issuer.as_str(), text);
         let url = url::Url::parse(text).expect("an issuer is a URL");
         let host = url.host_str().expect("an issuer must have a host");
-        let port = url.port().map(|port| format!(":{port}")).unwrap_or_default();
+        let port = url.port().map_or_default(|port| format!(":{port}"));
         assert_eq!(HostName::parse(&format!("{host}{port}")).as_ref(), Ok(issuer.host()));
     }
 }

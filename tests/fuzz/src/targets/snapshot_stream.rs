@@ -32,7 +32,7 @@ fn sample_header() -> SnapshotHeader {
 fn valid_parts() -> Vec<Part> {
     let header = sample_header();
     let position = Pair { key: layout::meta_key("log_id"), value: log_id(7).encode_to_vec() };
-    let stored = header.membership.as_ref().map(Message::encode_to_vec).unwrap_or_default();
+    let stored = header.membership.as_ref().map_or_default(Message::encode_to_vec);
     let membership = Pair { key: layout::meta_key("membership"), value: stored };
     let pair = |key: &[u8]| Pair { key: key.to_vec(), value: b"v".to_vec() };
     let mut runs = vec![

@@ -248,7 +248,7 @@ impl PolicyChange {
         }
         let engine = after.compile()?;
         if !engine.defects.is_empty() {
-            let existing = before.compile().map(|engine| engine.defects).unwrap_or_default();
+            let existing = before.compile().map_or_default(|engine| engine.defects);
             let is_changed = |file: &String| before.files.get(file) != after.files.get(file);
             if let Some(defect) =
                 engine.defects.iter().find(|defect| is_changed(&defect.file) || !existing.contains(defect))

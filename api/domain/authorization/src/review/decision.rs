@@ -64,7 +64,7 @@ pub(super) fn record_decision(
         &review_id.to_string(),
         changes,
     )?;
-    let reviewer = caller.user_id().map(|user| user.0.to_vec()).unwrap_or_default();
+    let reviewer = caller.user_id().map_or_default(|user| user.0.to_vec());
     let row = ReviewItem { decision: decision.to_owned(), decided_by: reviewer, decided_at_ms: tx.now().0, ..item.row };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ReviewItems>(item.key, row)?;

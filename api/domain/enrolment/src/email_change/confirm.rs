@@ -47,7 +47,7 @@ fn replace_primary(user: &User, address: &str) -> Vec<Email> {
     let old = user.primary_email();
     let new = Email {
         value: address.to_owned(),
-        kind: old.map(|old| old.kind.clone()).unwrap_or_default(),
+        kind: old.map_or_default(|old| old.kind.clone()),
         primary: true,
         verified: true,
         ..Email::default()

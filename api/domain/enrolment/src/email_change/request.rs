@@ -84,7 +84,7 @@ pub fn request_change(
     let revision = tx.revision();
     let secret = PendingEmailChange { user_id, new_email: address.to_owned() }.sign(tx, &realm.key, revision)?;
     email_cursor::set(tx, &realm.key, &cursor_name(user_id), revision.0, Some(LINK_LIFETIME))?;
-    let language = EmailRecipient::from_user(&stored.row).map(|recipient| recipient.language).unwrap_or_default();
+    let language = EmailRecipient::from_user(&stored.row).map_or_default(|recipient| recipient.language);
     let email_request = EmailRequest {
         kind: EmailKind::EmailConfirm,
         // Omit the name, because the address may be mistyped and belong to a third party.

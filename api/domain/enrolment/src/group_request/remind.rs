@@ -21,7 +21,7 @@ use crate::recipients::approver_recipients;
 /// How long a request is pending before its approvers are reminded, and the interval between reminders.
 pub const REMINDER_AGE: Duration = Duration::from_secs(3 * DAY_SECS);
 /// The minimum interval between two reminders. It is less than a day because job runs are not exactly one day apart.
-const MIN_INTERVAL: Duration = Duration::from_secs(20 * 3_600);
+const MIN_INTERVAL: Duration = Duration::from_hours(20);
 /// The maximum number of requests that one batch processes, and of users that it reminds. Each email takes about ten of
 /// the 1024 mutations that a transaction may hold.
 const BATCH_SIZE: usize = 50;

@@ -104,7 +104,7 @@ pub fn create(
         name: to_single_line(&new.name, MAX_NAME),
         language: new.language.clone(),
         groups: groups.iter().map(|group| group.0.to_vec()).collect(),
-        inviter: access::identify_inviter(caller)?.map(|user| user.0.to_vec()).unwrap_or_default(),
+        inviter: access::identify_inviter(caller)?.map_or_default(|user| user.0.to_vec()),
         created_ms: tx.now().0,
         ..Invitation::default()
     };

@@ -1,6 +1,5 @@
 //! Tests for who is notified of expiring memberships, and how often.
 
-use raft_store_core::Read as _;
 use raft_store_core::{DAY, DAY_MS};
 use woad_identity::Caller;
 use woad_identity::events::outbox::{MessageKind, MessageState};

@@ -142,7 +142,7 @@ pub fn decide(
             mark_decided(tx, row, to, message)
         }
     };
-    let decided_by = caller.user_id().map(|user| user.0.to_vec()).unwrap_or_default();
+    let decided_by = caller.user_id().map_or_default(|user| user.0.to_vec());
     Ok(TxDecision::Commit(Ok(save_request(tx, &realm.key, id, RegistrationRequest { decided_by, ..row })?)))
 }
 
@@ -188,7 +188,7 @@ fn mark_decided(
         status: status.stored().into(),
         changed_ms: tx.now().0,
         expires_ms: add_duration(tx.now(), RETENTION).0,
-        message_id: message.map(|message| message.0.to_vec()).unwrap_or_default(),
+        message_id: message.map_or_default(|message| message.0.to_vec()),
         ..row
     }
 }

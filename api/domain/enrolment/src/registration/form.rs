@@ -138,7 +138,7 @@ impl NewRegistration {
                 labels: if keep_labels { self.labels.clone() } else { Vec::new() },
                 language: trim(&self.language).to_owned(),
                 groups: groups.iter().map(|group| group.0.to_vec()).collect(),
-                invitation: self.invitation.map(|invitation| invitation.0.to_vec()).unwrap_or_default(),
+                invitation: self.invitation.map_or_default(|invitation| invitation.0.to_vec()),
                 account: account.0.to_vec(),
                 hook_attributes: self
                     .hook_answers

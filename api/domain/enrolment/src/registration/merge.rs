@@ -87,7 +87,7 @@ pub fn offer_merge(
         return fail(MergeRegistrationError::UserNotFound);
     }
     group::authorize_add_member(tx, &realm.key, member, &stored.row.groups()?, caller)?;
-    let decided_by = access::identify_inviter(caller)?.map(|user| user.0.to_vec()).unwrap_or_default();
+    let decided_by = access::identify_inviter(caller)?.map_or_default(|user| user.0.to_vec());
     let row = RegistrationRequest { decided_by, matching_user: member.0.to_vec(), ..stored.row };
     let row = match send_merge_offer(tx, realm, id, row, randomness)? {
         Ok(row) => row,

@@ -93,7 +93,7 @@ impl DeliveryTarget {
         outcome: &ProvisioningOutcome,
     ) -> Result<TxDecision<()>, AbortError> {
         let key = (self.realm.key.clone(), provisioning_key(&self.subscription), task.group);
-        let previous = tx.get::<ProvisionedGroups>(&key)?.map(|stored| stored.row).unwrap_or_default();
+        let previous = tx.get::<ProvisionedGroups>(&key)?.map_or_default(|stored| stored.row);
         let row = ProvisionedGroup { name: task.name.clone().unwrap_or(previous.name), is_current: false, ..previous };
         let row = match outcome {
             ProvisioningOutcome::Started => row,

@@ -60,7 +60,7 @@ pub enum ProvisioningOutcome {
 
 /// Returns a user's display name, which some targets require.
 fn display_name(user: &User) -> String {
-    let full_name = user.name.as_ref().map(|name| format!("{} {}", name.given, name.family)).unwrap_or_default();
+    let full_name = user.name.as_ref().map_or_default(|name| format!("{} {}", name.given, name.family));
     [&user.display_name, full_name.trim()]
         .into_iter()
         .find(|name| !name.is_empty())

@@ -96,7 +96,7 @@ fn describe_entity(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Jso
         ("description", json!(info.description)),
         ("information_uri", json!(info.information_url)),
         ("policy_uri", json!(info.privacy_url)),
-        ("logo_uri", json!(info.logo.map(|logo| logo.url).unwrap_or_default())),
+        ("logo_uri", json!(info.logo.map_or_default(|logo| logo.url))),
         ("contacts", json!(contacts)),
     ];
     let parameters = parameters.into_iter().filter(|(_, value)| *value != "" && *value != json!([]));

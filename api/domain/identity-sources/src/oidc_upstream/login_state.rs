@@ -24,7 +24,7 @@ use crate::source::SourceConfig;
 /// The callback path that INDIGO IAM uses for all providers.
 pub const INDIGO_CALLBACK_PATH: &str = "/openid_connect_login";
 /// How long a user may take to sign in at the provider.
-const MAX_LOGIN_DURATION: Duration = Duration::from_secs(30 * 60);
+const MAX_LOGIN_DURATION: Duration = Duration::from_mins(30);
 /// The longest continuation that fits into the cookie. Browsers store at most 4096 bytes per cookie.
 const MAX_CONTINUATION_BYTES: usize = 2400;
 

@@ -16,7 +16,7 @@ use crate::saml_sp::idps;
 use crate::source::SourceConfig;
 
 /// How long the user has to fill in the registration form or to sign in to an existing account.
-const LIFETIME: Duration = Duration::from_secs(30 * 60);
+const LIFETIME: Duration = Duration::from_mins(30);
 
 /// An authenticated upstream identity without a local account. The browser keeps it in a cookie.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -63,7 +63,7 @@ pub(crate) fn authorize_dependant_deletion(
         return Ok(());
     }
     // Any user could get tokens for the audience of a deleted client, so its owners cannot delete it.
-    let client = client::get(read, realm, id)?.map(|client| client.row).unwrap_or_default();
+    let client = client::get(read, realm, id)?.map_or_default(|client| client.row);
     if client.restrict_access {
         authorize(read, realm, caller, Permission::ManageClients)?;
     }

@@ -13,7 +13,7 @@ use crate::ids::RealmId;
 use crate::opaque_token::TokenHash;
 
 /// How long a form may stay open. This equals the default session lifetime.
-pub const MAX_FORM_AGE: Duration = Duration::from_secs(12 * 3600);
+pub const MAX_FORM_AGE: Duration = Duration::from_hours(12);
 
 /// Issues a CSRF token for a form that is shown to this browser.
 ///

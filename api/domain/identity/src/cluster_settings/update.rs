@@ -118,8 +118,7 @@ pub(super) fn load_for_update(
     caller: &Caller,
 ) -> Result<Option<SettingsVersion>, AbortError> {
     caller.require_operator()?;
-    let (row, revision) =
-        super::load_latest_version(tx)?.map(|stored| (stored.row, stored.revision)).unwrap_or_default();
+    let (row, revision) = super::load_latest_version(tx)?.map_or_default(|stored| (stored.row, stored.revision));
     Ok(expected.is_none_or(|expected| expected == revision).then_some(row))
 }
 

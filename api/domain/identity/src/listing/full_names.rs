@@ -88,7 +88,7 @@ impl GroupNameIndex {
             }
             by_parent
         });
-        by_parent.get(parent).map(Vec::as_slice).unwrap_or_default()
+        by_parent.get(parent).map_or_default(Vec::as_slice)
     }
 
     /// Returns the folded full name at this position.

@@ -30,7 +30,7 @@ fn new_user(given_name: &str, family_name: &str, user_name: &str) -> User {
 }
 
 fn group(name: &str, parent: Option<u8>, labels: Vec<Label>) -> Group {
-    let parent = parent.map(|id| vec![id; 16]).unwrap_or_default();
+    let parent = parent.map_or_default(|id| vec![id; 16]);
     Group { name: name.into(), parent, labels, ..Group::default() }
 }
 

@@ -286,7 +286,7 @@ impl PageCursor {
         if sort_field == ListField::UserName {
             return String::from_utf8_lossy(value.unwrap_or_default()).into_owned();
         }
-        let marked = value.map(|value| [b"=", value].concat()).unwrap_or_default();
+        let marked = value.map_or_default(|value| [b"=", value].concat());
         BASE64_URL_SAFE_NO_PAD.encode([&self.id[..], &marked].concat())
     }
 

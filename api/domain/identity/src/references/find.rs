@@ -140,12 +140,7 @@ fn find_in_custom_claims(read: &impl Read, realm: &RealmId) -> ReferencesResult 
 
 fn find_in_sign_in_rules(read: &impl Read, realm: &RealmId) -> ReferencesResult {
     let to_reference = |(client, name, target): (Option<ClientId>, String, _)| {
-        Reference::new(
-            ReferrerKind::SignInRule,
-            &name,
-            &client.map(|id| format!("client {id}")).unwrap_or_default(),
-            target,
-        )
+        Reference::new(ReferrerKind::SignInRule, &name, &client.map_or_default(|id| format!("client {id}")), target)
     };
     Ok(sign_in_rule::list_targets(read, realm)?.into_iter().map(to_reference).collect())
 }

@@ -52,8 +52,8 @@ impl NewWorkloadBinding {
             return Ok(None);
         };
         let realm = RealmId::parse(&revocation.realm).map_err(|_| AbortError::corrupt("realm of an audit event"))?;
-        let old = client::get(restore_point, &realm, id)?.map(|client| client.row).unwrap_or_default();
-        let new = client::get(last, &realm, id)?.map(|client| client.row).unwrap_or_default();
+        let old = client::get(restore_point, &realm, id)?.map_or_default(|client| client.row);
+        let new = client::get(last, &realm, id)?.map_or_default(|client| client.row);
         let is_new = !new.workload_issuer.is_empty()
             && (new.workload_issuer != old.workload_issuer || new.workload_claims != old.workload_claims);
         Ok(is_new.then(|| Self {

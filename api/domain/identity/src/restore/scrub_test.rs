@@ -323,5 +323,5 @@ fn copy_gets_its_own_keys_and_an_optional_password() {
         fixture.commit(|tx| set_shared_password(tx, users, &hash).unwrap());
     }
     let (stored, _) = fixture.store.with_view(|view| password::load_hash(view, &vo(), user_key(3).1)).unwrap().unwrap();
-    assert!(stored == hash);
+    assert_eq!(stored, hash);
 }

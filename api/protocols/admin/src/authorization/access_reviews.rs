@@ -72,7 +72,7 @@ pub(super) async fn submit_decision(call: AdminCall<DecideReviewRequest, ReviewP
     let decision = if *keep { ReviewDecision::Keep } else { ReviewDecision::Revoke };
     let result = call.write_in_realm(|tx, realm| {
         let holder = resolve_holder(tx, realm, user.as_deref(), group.as_deref(), &call.caller)?;
-        let role = role.as_deref().map(role::parse_name).transpose()?.map(|role| role.to_string()).unwrap_or_default();
+        let role = role.as_deref().map(role::parse_name).transpose()?.map_or_default(|role| role.to_string());
         review::submit_decision(tx, realm, review_id, holder, &role, decision, &call.caller)
     });
     result.await

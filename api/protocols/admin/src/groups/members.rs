@@ -42,8 +42,8 @@ impl GroupMemberView {
         let non_zero = |ms: u64| (ms != 0).then_some(ms);
         Self {
             user: stored.user_id().to_string(),
-            user_name: user.map(|user| user.user_name.clone()).unwrap_or_default(),
-            name: user.map(format_display_name).unwrap_or_default(),
+            user_name: user.map_or_default(|user| user.user_name.clone()),
+            name: user.map_or_default(format_display_name),
             created_ms: stored.row.created_ms,
             starts_ms: non_zero(stored.row.starts_ms),
             expires_ms: non_zero(stored.row.expires_ms),
@@ -56,7 +56,7 @@ fn format_display_name(user: &User) -> String {
     if !user.display_name.is_empty() {
         return user.display_name.clone();
     }
-    user.name.as_ref().map(|name| format!("{} {}", name.given, name.family).trim().to_owned()).unwrap_or_default()
+    user.name.as_ref().map_or_default(|name| format!("{} {}", name.given, name.family).trim().to_owned())
 }
 
 /// One page of group members.

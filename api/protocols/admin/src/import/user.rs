@@ -317,7 +317,7 @@ impl Importer<'_, '_, '_> {
     pub(super) fn is_still_present(&self, kind: &ImportRecordKind) -> Result<bool, ImportError> {
         let access = self.call.authorize_read(self.tx, &self.realm.key)?;
         let load_user = |user: &str| {
-            Ok::<_, ImportError>(access.user(self.resolve_user(user)?)?.map(|stored| stored.row).unwrap_or_default())
+            Ok::<_, ImportError>(access.user(self.resolve_user(user)?)?.map_or_default(|stored| stored.row))
         };
         Ok(match kind {
             ImportRecordKind::Certificate { user, certificate } => self.has_identity(

@@ -73,7 +73,7 @@ fn to_user_fields(user: &StoredRecord<Users>) -> Result<UserFields, AbortError> 
     Ok(UserFields {
         user_name: Some(row.user_name),
         active: Some(user.row.status()? == UserStatus::Active),
-        name: Some(JsonObject(row.name.as_ref().map(to_api_part).unwrap_or_default())),
+        name: Some(JsonObject(row.name.as_ref().map_or_default(to_api_part))),
         display_name: Some(row.display_name),
         nick_name: Some(row.nick_name),
         profile_url: Some(row.profile_url),
@@ -91,7 +91,7 @@ fn to_user_fields(user: &StoredRecord<Users>) -> Result<UserFields, AbortError> 
         labels: Some(to_api_parts(&row.labels)),
         service_account: Some(row.service_account),
         affiliation: Some(row.affiliation),
-        enterprise: Some(JsonObject(row.enterprise.as_ref().map(to_api_part).unwrap_or_default())),
+        enterprise: Some(JsonObject(row.enterprise.as_ref().map_or_default(to_api_part))),
         roles: Some(to_api_parts(&row.roles)),
         entitlements: Some(to_api_parts(&row.entitlements)),
         assurance: Some(row.assurance),

@@ -112,7 +112,7 @@ impl HeldEndTimeView {
             RoleHolder::Group(group) => (None, Some(group)),
         };
         Ok(Self {
-            user: user.map(|user| user.to_string()).unwrap_or_default(),
+            user: user.map_or_default(|user| user.to_string()),
             user_name: user.map(|user| access.user(user)).transpose()?.flatten().map(|user| user.row.user_name),
             group: group.map(|group| group.to_string()),
             group_name: group.map(|group| access.full_name(group)).transpose()?.flatten(),

@@ -49,7 +49,7 @@ impl<R: Read> ObjectRenderer<'_, R> {
         let row = &group.row;
         let id = group.id().to_string();
         let parent = row.parent().map(|parent| self.find_group_reference(parent)).transpose()?.flatten();
-        let prefix = parent.as_ref().map(|parent| format!("{}/", parent.display)).unwrap_or_default();
+        let prefix = parent.as_ref().map_or_default(|parent| format!("{}/", parent.display));
         let labels: Vec<LabelObject> = row.labels.iter().map(LabelObject::from).collect();
         let location = format!("{}/Groups/{id}", self.base_url);
         Ok(GroupObject {

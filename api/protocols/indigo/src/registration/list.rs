@@ -20,7 +20,7 @@ async fn list_by_status(
 }
 
 pub(super) async fn list_all(call: IamCall) -> Result<Json<Vec<RegistrationView>>, IamError> {
-    let requested = call.param("status").map(str::trim).unwrap_or_default();
+    let requested = call.param("status").map_or_default(str::trim);
     let parsed =
         RequestStatus::ALL.into_iter().find(|candidate| status_name(*candidate).eq_ignore_ascii_case(requested));
     match parsed {

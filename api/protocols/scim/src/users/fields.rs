@@ -72,8 +72,8 @@ pub(super) fn to_patch(access: UserAccess, resource: &Map<String, Value>) -> Use
                 user_type: Some(get_string(resource, "userType")),
                 emails: Some(parse_list(resource, "emails", parse_email)),
                 external_id: Some(get_string(resource, "externalId")),
-                affiliation: Some(indigo.map(|indigo| get_string(indigo, "affiliation")).unwrap_or_default()),
-                enterprise: Some(enterprise.map(self::parse_enterprise).unwrap_or_default()),
+                affiliation: Some(indigo.map_or_default(|indigo| get_string(indigo, "affiliation"))),
+                enterprise: Some(enterprise.map_or_default(self::parse_enterprise)),
                 roles: Some(parse_list(resource, "roles", parse_role)),
                 entitlements: Some(parse_list(resource, "entitlements", parse_role)),
                 ..self_service
@@ -97,7 +97,7 @@ fn parse_name(resource: &Map<String, Value>) -> NameParts {
 fn parse_enterprise(fields: &Map<String, Value>) -> EnterpriseAttributes {
     let manager_field = |name: &str| {
         let manager = fields.get("manager").and_then(Value::as_object);
-        manager.map(|manager| get_string(manager, name)).unwrap_or_default()
+        manager.map_or_default(|manager| get_string(manager, name))
     };
     let id = manager_field("value");
     let reference = manager_field("$ref");

@@ -28,7 +28,7 @@ pub(super) fn parse(head: &RequestHead, vo: &str, body: &[u8]) -> Result<ListMem
         let elements = xml::parse(body)?;
         let in_body = elements.iter().skip_while(|element| element.depth != 1 || element.name != "Body").skip(1);
         let mut call = in_body.take_while(|element| element.depth > 1);
-        let method = call.next().map(|element| element.name.clone()).unwrap_or_default();
+        let method = call.next().map_or_default(|element| element.name.clone());
         (method, call.next().map(|element| element.text.clone()))
     };
     if method != METHOD {

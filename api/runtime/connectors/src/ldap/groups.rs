@@ -65,7 +65,7 @@ pub(super) fn is_dn(value: &str) -> bool {
 }
 
 pub(super) fn first_rdn_value(dn: &str) -> String {
-    split_dn(dn).first().and_then(|rdn| rdn.split_once('=')).map(|(_, value)| value.to_owned()).unwrap_or_default()
+    split_dn(dn).first().and_then(|rdn| rdn.split_once('=')).map_or_default(|(_, value)| value.to_owned())
 }
 
 /// Searches for a user's groups, including the groups that those are nested in.

@@ -23,7 +23,7 @@ struct ClientIpCall(String);
 impl RouteRequirement<()> for ClientIpCall {
     const KIND: RequirementKind = RequirementKind::Public;
     async fn admit((): &(), incoming: IncomingRequest) -> Result<Self, Rejection> {
-        Ok(Self(incoming.context.client_ip().map(|client| client.to_string()).unwrap_or_default()))
+        Ok(Self(incoming.context.client_ip().map_or_default(|client| client.to_string())))
     }
 }
 

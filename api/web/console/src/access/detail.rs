@@ -81,7 +81,7 @@ pub(super) async fn render(
     picker::populate(request, &mut detail.inputs).await?;
     let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
     let template = AccessDetailPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         signed_in_user_id: request.user_id().to_string(),
         layout: PageLayout { failed: !errors.is_empty(), ..layout },
         heading: Safe(std::mem::take(&mut detail.heading)),

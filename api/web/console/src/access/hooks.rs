@@ -39,7 +39,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         let (tone, state) = if hook.disabled { ("warn", "hooks-disabled") } else { ("good", "hooks-enabled") };
         vec![
             TableCell { href: can_edit.then(|| build_url(&name)), ..name.into() },
-            HookPoint::parse(&hook.point).map(|point| lang.text(point_key(point))).unwrap_or_default().into(),
+            HookPoint::parse(&hook.point).map_or_default(|point| lang.text(point_key(point))).into(),
             hook.url.into(),
             TableCell { tone: Some(tone), ..lang.text(state).into() },
         ]

@@ -67,7 +67,7 @@ fn to_update_fields(scope: &NewRealmScope, current: &NewRealmScope) -> Vec<(&'st
 
 /// Builds the form's main and collapsed inputs. `entry` is the existing scope, if any.
 fn build_inputs(lang: Lang, form: &Form, entry: Option<&ScopeEntry>) -> (Vec<FormInput>, Vec<FormInput>) {
-    let current = entry.map(ScopeEntry::fields).unwrap_or_default();
+    let current = entry.map_or_default(ScopeEntry::fields);
     let value = FormInput {
         hint: lang.text("policy-scope-value-hint"),
         max_length: 128,

@@ -209,7 +209,7 @@ pub(super) async fn update(
     if request.form().get(ACTION_FIELD) == Some("delete") {
         return scope_policy_delete::delete(&request, id).await;
     }
-    let stored_scopes = load_policy(&request, id).await?.map(|(_, stored)| stored.row.scopes).unwrap_or_default();
+    let stored_scopes = load_policy(&request, id).await?.map_or_default(|(_, stored)| stored.row.scopes);
     match scope_policy_form::parse(&request, &stored_scopes).await? {
         Ok(fields) => save(&request, id, fields).await,
         Err(invalid) => render_existing(&request, id, invalid, FormRevision::Keep).await,

@@ -209,7 +209,7 @@ pub(super) fn block_parents_value(fields: &PolicyFields) -> String {
 
 /// Formats the attribute that a policy requires as `name=value`.
 pub(super) fn format_condition(fields: &PolicyFields) -> String {
-    fields.attribute.as_ref().map(|(name, value)| format!("{name}={value}")).unwrap_or_default()
+    fields.attribute.as_ref().map_or_default(|(name, value)| format!("{name}={value}"))
 }
 
 /// Returns the error message for an invalid scope.

@@ -28,7 +28,7 @@ fn csv_row(
     stored: &StoredEvent,
     body: Option<&AuditEventBody<'_>>,
 ) -> Result<String, AbortError> {
-    let ip = body.and_then(|body| body.ip).map(|ip| ip.to_string()).unwrap_or_default();
+    let ip = body.and_then(|body| body.ip).map_or_default(|ip| ip.to_string());
     let (event, object) = body.map_or(("", ""), |body| (&body.event_name, &body.object));
     let mut descriptions = Vec::new();
     for attempts in body.and_then(RejectedAttempts::list).unwrap_or_default() {

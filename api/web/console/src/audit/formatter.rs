@@ -173,7 +173,7 @@ impl EventFormatter<'_, '_> {
     pub(super) fn user_link(&self, id: &str) -> Result<LinkedName, AbortError> {
         let found = UserId::parse(id).ok().map(|id| self.reader.user(id)).transpose()?.flatten();
         let Some(user) = found else {
-            let href = UserId::parse(id).map(|id| format!("/history?person={id}")).unwrap_or_default();
+            let href = UserId::parse(id).map_or_default(|id| format!("/history?person={id}"));
             return Ok(LinkedName { href, ..self.deleted_name("audit-deleted-user", id) });
         };
         let link = LinkedName::link(display_name(&user.row), format!("/people/{id}"));

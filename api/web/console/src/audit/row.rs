@@ -51,7 +51,7 @@ impl AuditEventRow {
         let (kind, id) = body.map_or(("anonymous", ""), |body| (&*body.actor.kind, &*body.actor.id));
         Ok(Self {
             description: formatter.describe_event(body)?.html(lang),
-            detail: action.map(|(_, key)| lang.text(key)).unwrap_or_default(),
+            detail: action.map_or_default(|(_, key)| lang.text(key)),
             is_rejection: false,
             actor: formatter.describe_actor(body)?.html(lang),
             actor_name: if kind == "user" { Some(formatter.user_link(id)?.text) } else { None },
@@ -62,7 +62,7 @@ impl AuditEventRow {
                 _ => "again",
             },
             time,
-            ip: body.and_then(|body| body.ip).map(|ip| ip.to_string()).unwrap_or_default(),
+            ip: body.and_then(|body| body.ip).map_or_default(|ip| ip.to_string()),
         })
     }
 

@@ -136,7 +136,7 @@ pub(super) async fn show(
                 can_edit_claims: request.has_permission(view, Permission::Administer)?,
                 user_picker,
                 denial: error.map(|error| user_check::describe_denial(lang, error, !header.kind.is_service())),
-                snippets: preview.map(|preview| build_snippets(lang, preview)).unwrap_or_default(),
+                snippets: preview.map_or_default(|preview| build_snippets(lang, preview)),
                 errors: FormErrors::empty(),
                 layout,
                 header,

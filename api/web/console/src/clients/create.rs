@@ -110,7 +110,7 @@ fn build_page(
     let mut advanced_inputs: Vec<FormInput> = advanced_settings.into_iter().map(build_input).collect();
     advanced_inputs.extend(client_form_inputs.collapsed_inputs.into_iter().filter(|input| input.id != SCOPE));
     if form.parameters().is_empty() {
-        let own_email = request.session.user().row.primary_email().map(|email| email.value.clone()).unwrap_or_default();
+        let own_email = request.session.user().row.primary_email().map_or_default(|email| email.value.clone());
         let contacts = advanced_inputs.iter_mut().find(|input| input.id == client_form::CONTACTS);
         if let Some(input) = contacts {
             input.value = own_email;

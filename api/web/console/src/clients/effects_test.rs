@@ -212,7 +212,7 @@ impl ClientProbe<'_> {
         facts.insert("name", client.row.client_name.clone());
         facts.insert("about", format!("{links:?} {:?}", client_text.contacts.map(|contacts| contacts.0)));
         let grants = SupportedGrant::ALL.map(|supported_grant| {
-            let user = Some(MIRA).filter(|_| supported_grant.grant_type() != GrantType::ClientCredentials);
+            let user = (supported_grant.grant_type() != GrantType::ClientCredentials).then_some(MIRA);
             let preview_request = PreviewRequest {
                 client: &client,
                 user,

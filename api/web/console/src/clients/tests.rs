@@ -130,7 +130,7 @@ async fn form_is_restored_after_session_expires() {
     let fixture = ConsoleFixture::new();
     let ada = fixture.browser("ada");
     let page = ada.get("/applications/new").await;
-    fixture.advance_time(Duration::from_secs(13 * 3600));
+    fixture.advance_time(Duration::from_hours(13));
     let values = [("name", "Sky viewer"), ("lines-back", "https://sky.example/cb\r\nhttps://sky.example/2")];
     let ended = save(&ada, "/applications/new", &page, &values).await;
     assert_eq!(ended.status, 403);

@@ -143,7 +143,7 @@ async fn render_once(
     let page_size = request.page.call.fit_rows(MAX_LISTED);
     let hidden_count = entries.len().saturating_sub(page_size);
     let template = ExpiryApprovalPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         layout,
         title: lang.with("overview-ends-title", "count", entries.len()),
         fingerprint: fingerprint(entries),

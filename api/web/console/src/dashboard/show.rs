@@ -62,7 +62,7 @@ fn load_page(
     let is_hidden = request.page.call.cookie(cookie::HIDDEN_CHECKLIST).is_some();
     let layout = request.layout(view, MenuSection::Overview)?;
     Ok(DashboardPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         layout,
         today: time_format::format_date(lang, now_ms).text,
         can_add_client: request.has_permission(view, Permission::ManageClients)?,
@@ -71,7 +71,7 @@ fn load_page(
         checklist: checklist.filter(|_| !is_hidden),
         tasks,
         cluster: ClusterView::load(view, request)?,
-        tiles: users.map(|users| stats::build_tiles(lang, now_ms, &usage, users)).unwrap_or_default(),
+        tiles: users.map_or_default(|users| stats::build_tiles(lang, now_ms, &usage, users)),
         charts: stats::build_charts(lang, now_ms, &usage, request.has_permission(view, Permission::ReadRealm)?),
         changes: recent_changes(view, request, MAX_CHANGES)?,
     })

@@ -62,7 +62,7 @@ fn build_inputs(lang: Lang, form: &Form, kind: SubscriptionKind, stored: Option<
         SubscriptionKind::Webhook => {}
         SubscriptionKind::Ssf => inputs.push(FormInput { required: true, ..client }),
         SubscriptionKind::Scim => {
-            let groups = stored.map(|stored| stored.groups.join("\n")).unwrap_or_default();
+            let groups = stored.map_or_default(|stored| stored.groups.join("\n"));
             let groups = optional_input(lang, "lines-groups", ["menu-groups", "subscriptions-groups-hint"], groups);
             inputs.push(groups.into_picker(PickerKind::Group));
             inputs.push(FormInput { hint: lang.text("subscriptions-application-hint"), ..client });
@@ -129,7 +129,7 @@ pub(super) async fn render(
     }
     let failed = !errors.is_empty();
     let template = SubscriptionFormPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         layout: PageLayout { failed, ..layout },
         title,
         kind: kind.into(),

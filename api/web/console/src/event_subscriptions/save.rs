@@ -33,7 +33,7 @@ fn parse_fields(
     stored: Option<&SubscriptionView>,
 ) -> Result<SetSubscriptionRequest, FormErrors> {
     let form = request.form();
-    let mut events = stored.map(|stored| stored.events.clone()).unwrap_or_default();
+    let mut events = stored.map_or_default(|stored| stored.events.clone());
     if !matches!(action, SaveAction::Edit | SaveAction::RotateSecret) {
         events = event_selection::parse(request.lang(), form, &events)?;
     }

@@ -114,7 +114,7 @@ pub(super) async fn render(
     let failed = !errors.is_empty();
     let position_keys = ["subscriptions-after", "subscriptions-after-hint"];
     let template = SubscriptionPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         layout: PageLayout { failed, ..layout },
         signed_in_user_id: request.user_id().to_string(),
         revision: base_revision(form, revision),

@@ -71,7 +71,7 @@ fn build_key_row(lang: Lang, key: &FederationKeyView, now_ms: u64) -> Vec<TableC
         KeyState::Previous => ("", "federation-key-previous"),
     };
     let expires_soon = key.expires_ms.is_some_and(|expires_ms| expires_ms <= now_ms + 30 * DAY_MS);
-    let expiry = key.expires_ms.map(|expires_ms| time_format::format_date(lang, expires_ms).text).unwrap_or_default();
+    let expiry = key.expires_ms.map_or_default(|expires_ms| time_format::format_date(lang, expires_ms).text);
     vec![
         key.id.as_str().into(),
         TableCell { tone: Some(tone), ..lang.text(state).into() },

@@ -136,7 +136,7 @@ fn member_row(
     let Some(user) = reader.user(id)?.map(|user| user.row) else { return Ok(None) };
     Ok(Some(MemberRow {
         name: display_name(&user),
-        email: user.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
+        email: user.primary_email().map_or_default(|email| email.value.clone()),
         user_name: user.user_name,
         from: (membership.row.starts_ms > now_ms).then(|| time_format::format_date(lang, membership.row.starts_ms)),
         until: (membership.row.expires_ms != 0)
@@ -265,7 +265,7 @@ async fn render_once(
     let paging = Pagination::from_cursor(call, batch.next.as_deref());
     let manager_range = MANAGER_PAGE.range(call, managers.len());
     let template = GroupPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         layout: PageLayout { failed, ..layout },
         signed_in_user_id: request.user_id().to_string(),
         id: context.id,

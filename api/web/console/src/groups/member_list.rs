@@ -212,7 +212,7 @@ impl CsvExport {
             let mut rows = String::new();
             for id in query.fetch_page(&lists.users).ids {
                 let Some(user) = reader.user(UserId(id))?.map(|user| user.row) else { continue };
-                let email = user.primary_email().map(|email| email.value.clone()).unwrap_or_default();
+                let email = user.primary_email().map_or_default(|email| email.value.clone());
                 let ends = expiry_date::format_last_day(by_user.remove(&id).unwrap_or_default());
                 let name = user.name.unwrap_or_default();
                 let cells = [&user.user_name, &name.given, &name.family, &user.display_name, &email];

@@ -60,7 +60,7 @@ impl MembershipUndo {
     pub(crate) fn encode(&self) -> Option<String> {
         let to_hex = |id: [u8; 16]| format!("{:032x}", u128::from_be_bytes(id));
         let format_entry = |((group, previous), users): (&(GroupId, PreviousPeriod), &Vec<UserId>)| {
-            let previous = previous.map(|(starts, ends)| format!(".{starts}.{ends}")).unwrap_or_default();
+            let previous = previous.map_or_default(|(starts, ends)| format!(".{starts}.{ends}"));
             format!("{}{previous}:{}", to_hex(group.0), users.iter().map(|user| to_hex(user.0)).collect::<String>())
         };
         let text = self.0.iter().map(format_entry).collect::<Vec<_>>().join(",");

@@ -36,14 +36,12 @@ pub(super) fn list(
     let has_more = groups.len().max(pending.len()) > MAX_ROWS;
     let mut rows = Vec::new();
     for group in groups.into_iter().take(MAX_ROWS) {
-        let description = reader.group(group.id)?.map(|stored| stored.row.description).unwrap_or_default();
+        let description = reader.group(group.id)?.map_or_default(|stored| stored.row.description);
         let expiry = Some(group.expires_ms).filter(|expires_ms| *expires_ms != 0);
         rows.push(GroupRow {
             name: group.full_name,
             text: to_single_line(&description, MAX_DESCRIPTION_CHARS),
-            status: expiry
-                .map(|ms| lang.with("home-until", "day", format_expiry_date(lang, ms).text))
-                .unwrap_or_default(),
+            status: expiry.map_or_default(|ms| lang.with("home-until", "day", format_expiry_date(lang, ms).text)),
             tone: if expiry.is_some_and(|ms| ms <= notice_horizon(view)) { "warn" } else { "" },
         });
     }

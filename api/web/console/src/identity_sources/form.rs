@@ -175,7 +175,7 @@ impl SourceFormView {
         long_text::fit_texts(lang, collapsed_sections.iter_mut().flat_map(|(_, inputs)| inputs).chain(&mut inputs));
         let failed = form_errors.error.is_some() || !form_errors.errors.is_empty();
         let template = SourceFormPage {
-            csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+            csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
             signed_in_user_id: request.user_id().to_string(),
             layout: PageLayout { failed, ..layout },
             inputs,

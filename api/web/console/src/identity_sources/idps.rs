@@ -79,10 +79,7 @@ fn list_facts(lang: Lang, idp: &IdpView) -> Vec<(String, String)> {
         ("idps-registrar", idp.registrar.clone()),
         ("idps-scopes", idp.scopes.join(", ")),
         ("idps-categories", idp.categories.join(", ")),
-        (
-            "idps-certificate",
-            idp.certificate_expires_ms.map(|ms| time_format::format_date(lang, ms).text).unwrap_or_default(),
-        ),
+        ("idps-certificate", idp.certificate_expires_ms.map_or_default(|ms| time_format::format_date(lang, ms).text)),
     ];
     facts.into_iter().filter(|(_, value)| !value.is_empty()).map(|(key, value)| (lang.text(key), value)).collect()
 }

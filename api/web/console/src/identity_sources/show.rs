@@ -123,7 +123,7 @@ fn account_comparison(lang: Lang, preview: &MappingPreview) -> Vec<[String; 3]> 
         ]
     };
     let [before, after] =
-        [&preview.before, &preview.after].map(|account| account.as_ref().map(account_values).unwrap_or_default());
+        [&preview.before, &preview.after].map(|account| account.as_ref().map_or_default(account_values));
     let names =
         ["source-user-name", "source-name", "source-email", "source-status", "source-attributes", "menu-groups"];
     let rows = names
@@ -163,7 +163,7 @@ pub(super) async fn render(
         ("source-scim-url", source.scim_url.as_ref()),
     ];
     let template = SourcePage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         layout,
         base_url: href(&source.id),
         can_manage,

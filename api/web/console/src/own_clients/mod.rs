@@ -63,7 +63,7 @@ fn describe_expiry(
 
 /// Returns the CSRF token for a page's forms.
 fn csrf_token(layout: &PageLayout) -> String {
-    layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default()
+    layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone())
 }
 
 /// Parses the client ID from the path.

@@ -81,7 +81,7 @@ impl Panel {
         }
         let layout = request.read(|view| request.layout(view, nav)).await?;
         let failed = !self.errors.is_empty();
-        let csrf = layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
+        let csrf = layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone());
         let template = PanelPage {
             layout: PageLayout { failed, ..layout },
             csrf,

@@ -152,8 +152,7 @@ pub(crate) fn cell_text(table: &ReportTable, row: &[Value], column: &str) -> Str
         .iter()
         .zip(row)
         .find(|(name, _)| **name == column)
-        .map(|(_, value)| csv::value_to_text(value))
-        .unwrap_or_default()
+        .map_or_default(|(_, value)| csv::value_to_text(value))
 }
 
 /// Formats a report's day or timestamp in the reader's language.

@@ -63,7 +63,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Certifi
         });
     }
     let layout = request.layout(view, MenuSection::Requests)?;
-    let csrf = layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
+    let csrf = layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone());
     Ok(CertificateRequestsPage {
         csrf,
         layout,

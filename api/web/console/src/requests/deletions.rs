@@ -68,7 +68,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Deletio
     }
     let layout = request.layout(view, MenuSection::Requests)?;
     Ok(DeletionRequestsPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         layout,
         tabs: build_tabs(request, view, Some(RequestsTab::Deletions))?,
         rows,

@@ -66,7 +66,7 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let inputs = build_inputs(lang, aup.as_ref(), request.form(), &errors);
     let text = inputs.iter().find(|input| input.id == TEXT).map_or("", |input| input.value.as_str());
     let template = AupSettingsPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         signed_in_user_id: request.user_id().to_string(),
         now: summary::describe_aup(lang, aup.as_ref()),
         due: aup.as_ref().map(describe_deadline),

@@ -74,7 +74,7 @@ pub(super) async fn render(
     picker::populate(request, &mut inputs).await?;
     let failed = !errors.is_empty() || logo_error.is_some();
     let template = EditSettingsPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         signed_in_user_id: request.user_id().to_string(),
         title: lang.text(section.title),
         action: section.href(),
@@ -107,7 +107,7 @@ fn to_setting_error(
         UpdateRealmError::InvalidSetting(failure) => section.find_error(failure.name),
         _ => None,
     };
-    let first_field = || changes.first().map(|change| change.field.clone()).unwrap_or_default();
+    let first_field = || changes.first().map_or_default(|change| change.field.clone());
     let message = match error {
         UpdateRealmError::LocksOutAdministrators => "settings-factor-shuts-out",
         _ => "register-wrong",

@@ -142,7 +142,7 @@ async fn render(
     }
     let failed = !errors.is_empty();
     let template = EmailTemplatePage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         signed_in_user_id: request.user_id().to_string(),
         title: email_kinds::label(lang, kind),
         action: href(path),
@@ -216,7 +216,7 @@ pub(super) async fn submit(
     let result = request.transact(|tx| {
         let realm = load_realm(tx, &request)?;
         let current = overrides::load(tx, &realm.key, &template_key, &request.caller)?;
-        let (current, was_customised) = current.map(|text| (text.source, text.is_custom)).unwrap_or_default();
+        let (current, was_customised) = current.map_or_default(|text| (text.source, text.is_custom));
         let new = match FieldChange::from_form(request.form(), TEXT, &current) {
             FieldChange::Unchanged => return Ok(TxDecision::NoWrite(Ok(was_customised))),
             FieldChange::Conflict(concurrent_value) => {

@@ -98,7 +98,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         let empty_text = lang.text(if emails.is_some() { "sent-emails-none" } else { "settings-aup-early" });
         let emails = emails.unwrap_or_default();
         let last = emails.get(page_size - 1).filter(|_| emails.len() > page_size);
-        let filter = id.map(|id| format!("&{USER}={id}")).unwrap_or_default();
+        let filter = id.map_or_default(|id| format!("&{USER}={id}"));
         let input = FormInput {
             value: name.unwrap_or_else(|| typed.to_owned()),
             required: false,

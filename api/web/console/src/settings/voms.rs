@@ -149,7 +149,7 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     }
     let failed = !errors.is_empty();
     let template = VomsPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         signed_in_user_id: request.user_id().to_string(),
         layout: PageLayout { failed, ..layout },
         tabs,

@@ -79,7 +79,7 @@ impl ClaimSetView {
         let claim_row = |(name, claim_value): (&String, &Value)| ClaimRow {
             name: name.clone(),
             value: format_value(lang, name, claim_value),
-            text: description_key(name).map(|key| lang.text(key)).unwrap_or_default(),
+            text: description_key(name).map_or_default(|key| lang.text(key)),
         };
         (!claims.is_empty()).then(|| Self {
             title: lang.text(title_key),

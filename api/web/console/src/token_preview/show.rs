@@ -112,7 +112,7 @@ fn build_page(
         layout: request.layout(view, if is_own { MenuSection::OwnApplications } else { MenuSection::Applications })?,
         heading,
         back_link,
-        client: query.client.as_ref().map(ToString::to_string).unwrap_or_default(),
+        client: query.client.as_ref().map_or_default(ToString::to_string),
         error: preview.error().map(|error| lang.with("token-preview-rejected", "reason", error.to_string())),
         omitted_scopes: (!dropped.is_empty()).then(|| lang.with("token-preview-left-out", "scopes", dropped.join(" "))),
         access,

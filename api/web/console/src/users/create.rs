@@ -74,7 +74,7 @@ async fn render(request: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let hint = lang.text("user-new-user-name-hint");
     let failed = !errors.is_empty();
     let template = CreateUserPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         signed_in_user_id: request.user_id().to_string(),
         id: match form.get(ID) {
             Some(id) => id.to_owned(),
@@ -125,7 +125,7 @@ async fn create_user(
 ) -> Result<Result<(), CreateUserError>, PageError> {
     // An explicitly chosen username is not altered.
     let attempts = if name.is_empty() { MAX_USERNAME_ATTEMPTS } else { 1 };
-    let email = fields.emails.iter().flatten().next().map(|email| email.value.as_str()).unwrap_or_default();
+    let email = fields.emails.iter().flatten().next().map_or_default(|email| email.value.as_str());
     let base_name = if name.is_empty() { email.split('@').next().unwrap_or_default() } else { name };
     let created = request.transact(|tx| {
         let name_taken = || Ok(TxDecision::NoWrite(Err(CreateUserError::NameTaken)));

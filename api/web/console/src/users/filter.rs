@@ -81,7 +81,7 @@ impl UserFilter {
         Self {
             search: trim(form.get("search").unwrap_or_default()).to_owned(),
             group: trim(form.get(group_filter::FIELD).unwrap_or_default()).to_owned(),
-            category: category.map(|(category, ..)| category).unwrap_or_default(),
+            category: category.map_or_default(|(category, ..)| category),
         }
     }
 

@@ -180,7 +180,7 @@ async fn render(request: &AuthenticatedRequest, rows: usize) -> Result<Response,
         request.read(|view| page_rows.iter_mut().try_for_each(|row| row.fill_menu(request, view, &actions))).await?;
     }
     let selection_form = is_selecting.then(|| BulkSelectionForm {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         fields: filter.fields().map(|(name, value)| (name.to_owned(), value.to_owned())).into(),
         select_all_label: (permissions.can_read && number.is_none_or(|number| number > page_rows.len()))
             .then(|| lang.with("users-all", "users", filter.describe_count(lang, number))),

@@ -86,7 +86,7 @@ impl UserRowDetails {
             .last_login(user.id())?
             .map_or_else(|| lang.text("users-never"), |time| time_format::format_age(lang, now_ms, time.0).text);
         Ok(Self {
-            email: user.row.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
+            email: user.row.primary_email().map_or_default(|email| email.value.clone()),
             roles: role_labels::realm_role_labels(lang, &reader.user_roles(user)?),
             status: SignInVerdict::from_status(&status).to_badge(lang, &user.row, now_ms),
             groups: last_group.map(|name| (name, groups.len())),

@@ -91,7 +91,7 @@ impl ProfileInput {
             Self::GivenName => parts.given,
             Self::FamilyName => parts.family,
             Self::DisplayName => user.display_name.clone(),
-            Self::Email => user.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
+            Self::Email => user.primary_email().map_or_default(|email| email.value.clone()),
             Self::UserName => user.user_name.clone(),
             Self::Extra(extra) => extra.field().value(user).to_owned(),
             Self::Language => user.preferred_language.clone(),
@@ -213,7 +213,7 @@ async fn render(
     };
     let failed = !errors.is_empty();
     let template = EditProfilePage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         signed_in_user_id: request.user_id().to_string(),
         name: user_label(user),
         href: href(user.id()),

@@ -93,7 +93,7 @@ async fn requesting_deletion_needs_a_recent_sign_in() {
     let alice = fixture.signed_in("alice").await;
     let form = alice.get(FORM).await;
     for _ in 0..2 {
-        fixture.advance_time(Duration::from_secs(16 * 60));
+        fixture.advance_time(Duration::from_mins(16));
         assert!(alice.get(FORM).await.location().starts_with("/login?done=again"));
     }
     assert!(alice.submit_form(FORM, &form, &[]).await.location().starts_with("/login?done=again"));

@@ -158,7 +158,7 @@ pub(crate) async fn confirm(
     });
     let outcome = match confirmed.await? {
         Ok(user) => {
-            let address = user.row.primary_email().map(|email| email.value.as_str()).unwrap_or_default();
+            let address = user.row.primary_email().map_or_default(|email| email.value.as_str());
             FlashMessage::success(lang.with("account-email-done", "address", address))
         }
         Err(ConfirmEmailChangeError::InvalidLink) => return Err(request.page.fail(PageErrorKind::InvalidLink)),

@@ -35,6 +35,6 @@ pub(super) fn load(
     section: MenuSection,
 ) -> Result<(PageLayout, String), AbortError> {
     let layout = request.layout(view, section)?;
-    let csrf = layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
+    let csrf = layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone());
     Ok((PageLayout { outcome: layout.outcome.or_else(|| success_message(request)), ..layout }, csrf))
 }

@@ -56,7 +56,7 @@ fn find_mfa_provider(
     let Some(session) = page_request.session(read)? else { return Ok(None) };
     let Some(upstream) = session.upstream().filter(|upstream| !upstream.mfa_requested) else { return Ok(None) };
     let idp_session = session.record().idp_session.as_ref().filter(|idp| idp.source == upstream.source);
-    let entity_id = idp_session.map(|idp| idp.idp_entity_id.clone()).unwrap_or_default();
+    let entity_id = idp_session.map_or_default(|idp| idp.idp_entity_id.clone());
     let providers = SourceConfig::list_providers(read, &page_request.call.realm.key)?;
     let source = providers.into_iter().find(|source| source.id.as_str() == upstream.source && can_request_mfa(source));
     Ok(source.map(|source| (source, entity_id)))

@@ -59,7 +59,7 @@ pub(crate) async fn verify_password(
 /// Counts a rejected attempt for the realm's audit chain. A username that belongs to no user is not recorded, because
 /// users sometimes type their password into that field.
 pub(crate) fn record_rejection(page_request: &PageRequest, kind: RejectionKind, user: Option<UserId>) {
-    let subject = user.map(|user| user.to_string()).unwrap_or_default();
+    let subject = user.map_or_default(|user| user.to_string());
     page_request.services.rejections.record(
         Some(&page_request.call.realm.key),
         kind,
@@ -122,7 +122,7 @@ pub(crate) fn new_session(
         ip: page_request.call.context.client_ip(),
         user_agent: user_agent(page_request),
     };
-    let continuation = return_target.map(ReturnTarget::continuation).unwrap_or_default().to_owned();
+    let continuation = return_target.map_or_default(ReturnTarget::continuation).to_owned();
     Ok((
         token,
         NewSession {

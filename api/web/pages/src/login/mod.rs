@@ -135,10 +135,8 @@ async fn render(
     let (layout, client_logo_url, certificates, passkeys, providers, discovers_organisation, last_used) =
         loaded.await?;
     let passkey_options = if passkeys { factor::sign_in_options(page_request, &binding.browser).await? } else { None };
-    let query = return_target
-        .as_ref()
-        .map(|return_target| format!("?continue={}", return_target.continuation()))
-        .unwrap_or_default();
+    let query =
+        return_target.as_ref().map_or_default(|return_target| format!("?continue={}", return_target.continuation()));
     let certificate = (certificates && certificate::certificate_host(page_request).is_some())
         .then(|| format!("/login/certificate{query}"));
     let pending: Option<&PendingAuthorization> = return_target.as_ref().and_then(ReturnTarget::request);

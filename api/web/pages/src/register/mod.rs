@@ -79,11 +79,10 @@ async fn render(
             RegistrationMode::Open => "register-course-open",
             RegistrationMode::Approval | RegistrationMode::Off => "register-course-approval",
         };
-        let prefill = providers
-            .identity
-            .as_ref()
-            .map(|identity| RegistrationPrefill { email: identity.email.clone(), name: identity.name.clone() })
-            .unwrap_or_default();
+        let prefill = providers.identity.as_ref().map_or_default(|identity| RegistrationPrefill {
+            email: identity.email.clone(),
+            name: identity.name.clone(),
+        });
         let form_spec = RegistrationFormSpec::for_public(page_request, view)?;
         Ok(RegisterPage {
             providers,

@@ -52,10 +52,7 @@ async fn send_for_json(request: RequestBuilder) -> Result<Value, String> {
         return Ok(body);
     }
     // Never include the whole body, which might contain a secret.
-    Err(format!(
-        "{path} responded with {status} {}",
-        body.get("error_description").map(Value::to_string).unwrap_or_default()
-    ))
+    Err(format!("{path} responded with {status} {}", body.get("error_description").map_or_default(Value::to_string)))
 }
 
 fn verify_token(token: &str, keys: Value, issuer: &str) -> Result<(), String> {

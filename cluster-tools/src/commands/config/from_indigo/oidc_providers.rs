@@ -33,7 +33,7 @@ fn read_providers(config: &IndigoConfig) -> Vec<BTreeMap<String, String>> {
 
 /// Returns the commands that create the identity sources.
 pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut MigrationNotes) -> Vec<ScriptLine> {
-    let config_value = |name| config.get(name).map(|(_, value)| value).unwrap_or_default();
+    let config_value = |name| config.get(name).map_or_default(|(_, value)| value);
     let providers = read_providers(config);
     let mut steps = Vec::new();
     for (index, provider) in providers.iter().enumerate() {

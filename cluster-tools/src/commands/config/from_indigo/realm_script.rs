@@ -121,8 +121,7 @@ fn expiry_options(config: &IndigoConfig, notes: &mut MigrationNotes) -> Vec<Stri
 
 /// Returns the options that control who may sign in with a password, and who needs MFA.
 fn login_options(config: &IndigoConfig, notes: &mut MigrationNotes) -> Vec<String> {
-    let config_value =
-        |name| config.get(name).map(|(_, value)| value.to_lowercase().replace('_', "-")).unwrap_or_default();
+    let config_value = |name| config.get(name).map_or_default(|(_, value)| value.to_lowercase().replace('_', "-"));
     let enabled_for = config_value("IAM_LOCAL_AUTHN_ENABLED_FOR");
     if enabled_for == "none" {
         notes.add_action(
@@ -165,10 +164,8 @@ fn realm_options(config: &IndigoConfig, notes: &mut MigrationNotes) -> Vec<Strin
     }
     if let Some((_, delegated)) = config.get("IAM_AARC_PROFILE_URN_DELEGATED_NAMESPACE") {
         let nid = config.get("IAM_AARC_PROFILE_URN_NID").map_or_else(|| "geant".to_owned(), |(_, nid)| nid);
-        let subnamespaces = config
-            .get("IAM_AARC_PROFILE_URN_SUBNAMESPACES")
-            .map(|(_, subnamespaces)| subnamespaces)
-            .unwrap_or_default();
+        let subnamespaces =
+            config.get("IAM_AARC_PROFILE_URN_SUBNAMESPACES").map_or_default(|(_, subnamespaces)| subnamespaces);
         let parts = ["urn", &nid, &delegated].into_iter().chain(subnamespaces.split_whitespace());
         argv.extend(["--entitlement-namespace".to_owned(), parts.collect::<Vec<_>>().join(":")]);
     }
@@ -270,7 +267,7 @@ pub(super) fn build_script(
     realm: Option<String>,
     notes: &mut MigrationNotes,
 ) -> Vec<ScriptLine> {
-    let name = config.get("IAM_ORGANISATION_NAME").map(|(_, name)| name).unwrap_or_default();
+    let name = config.get("IAM_ORGANISATION_NAME").map_or_default(|(_, name)| name);
     let derived = [slugify(&name), slugify(issuer.host_name())].into_iter().find(|id| !id.is_empty());
     let realm = realm.or(derived).unwrap_or_else(|| "iam".to_owned());
     let mut line = to_args(&["realm", "create", &realm, "--issuer", &issuer.url]);

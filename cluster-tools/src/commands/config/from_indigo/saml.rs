@@ -78,7 +78,7 @@ fn metadata_options(feeds: &[MetadataFeed], notes: &mut MigrationNotes) -> (Vec<
 
 /// Returns the command that creates the identity source.
 pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut MigrationNotes) -> Vec<ScriptLine> {
-    let config_value = |name: &'static str| config.get(name).map(|(_, value)| value).unwrap_or_default();
+    let config_value = |name: &'static str| config.get(name).map_or_default(|(_, value)| value);
     let config_value_or = |name: &'static str, default: &str| {
         Some(config_value(name)).filter(|value| !value.is_empty()).unwrap_or_else(|| default.to_owned())
     };

@@ -41,7 +41,7 @@ pub(super) struct GridCredential {
 impl CredentialArgs {
     pub(super) fn read(&self) -> Result<GridCredential, CliError> {
         let (certificates, key, variable) = self.locate_files()?;
-        let from_variable = variable.map(|name| format!(", from {name}")).unwrap_or_default();
+        let from_variable = variable.map_or_default(|name| format!(", from {name}"));
         let origin = format!("{}{from_variable}", certificates.display());
         let text = input::read_text(&certificates)?;
         let chain = CertificateDer::pem_slice_iter(text.as_bytes()).collect::<Result<Vec<_>, _>>();

@@ -47,8 +47,8 @@ impl CheckReport {
 
     pub(super) fn set_certificate(&mut self, certificate: &AttributeCertificate<'_>, now_secs: i64) {
         self.certificate = Some(CertificateSummary {
-            vo: certificate.vo_and_host().map(|(vo, _)| sanitise_text(vo)).unwrap_or_default(),
-            signer: X500Name::from_der(certificate.issuer).map(|name| name.to_openssl()).unwrap_or_default(),
+            vo: certificate.vo_and_host().map_or_default(|(vo, _)| sanitise_text(vo)),
+            signer: X500Name::from_der(certificate.issuer).map_or_default(|name| name.to_openssl()),
             valid_seconds: u64::try_from(certificate.not_after - now_secs).unwrap_or_default(),
             fqans: certificate.fqans.iter().map(|fqan| sanitise_text(fqan)).collect(),
             attributes: certificate

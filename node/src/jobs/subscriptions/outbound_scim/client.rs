@@ -64,8 +64,7 @@ impl ScimClient<'_> {
     ) -> Result<OutgoingResponse, SendError> {
         let url = format!("{}/{path}", self.target.url().trim_end_matches('/'));
         let headers = request_headers(self.target, "application/scim+json");
-        Box::pin(send(self.ctx, self.target, method, &url, headers, body.map(Value::to_string).unwrap_or_default()))
-            .await
+        Box::pin(send(self.ctx, self.target, method, &url, headers, body.map_or_default(Value::to_string))).await
     }
 
     pub(super) async fn patch(&self, path: &str, operations: &[Value]) -> Result<OutgoingResponse, SendError> {

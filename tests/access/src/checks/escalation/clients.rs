@@ -42,8 +42,7 @@ fn is_cleanup(
 fn unlimited_scopes(client: Option<&ClientFacts>) -> BTreeSet<&String> {
     client
         .filter(|client| client.has_client_credentials)
-        .map(|client| client.scopes.difference(&client.owner_scopes).collect())
-        .unwrap_or_default()
+        .map_or_default(|client| client.scopes.difference(&client.owner_scopes).collect())
 }
 
 fn check_owner_change(

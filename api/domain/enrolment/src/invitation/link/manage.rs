@@ -110,7 +110,7 @@ pub fn create(
     let row = InvitationLink {
         name: name.to_owned(),
         groups: groups.iter().map(|group| group.0.to_vec()).collect(),
-        inviter: access::identify_inviter(caller)?.map(|user| user.0.to_vec()).unwrap_or_default(),
+        inviter: access::identify_inviter(caller)?.map_or_default(|user| user.0.to_vec()),
         token_hash: token.as_bytes().to_vec(),
         created_revision: tx.revision().0,
         created_ms: now,

@@ -47,7 +47,7 @@ pub fn enqueue_notifications(
             break;
         };
         let id = ClientId::parse(&entry.client).map_err(|_| AbortError::corrupt("client of a session"))?;
-        let url = client::get(tx, &key.0, &id)?.map(|client| client.row.backchannel_logout_uri).unwrap_or_default();
+        let url = client::get(tx, &key.0, &id)?.map_or_default(|client| client.row.backchannel_logout_uri);
         let content = MessageContent::Logout(LogoutContent {
             url,
             sid: entry.client_sid().to_owned(),

@@ -89,7 +89,7 @@ pub(crate) fn get(read: &impl Read, key: &(RealmId, UserId)) -> Result<Vec<Sessi
     if read.level() < SessionClients::SINCE {
         return Ok(Vec::new());
     }
-    let mut entries = read.get::<SessionClients>(key)?.map(|stored| stored.row.entries).unwrap_or_default();
+    let mut entries = read.get::<SessionClients>(key)?.map_or_default(|stored| stored.row.entries);
     entries.retain(|entry| entry.expires_at_ms > read.now().0);
     Ok(entries)
 }

@@ -140,7 +140,7 @@ pub(crate) fn get(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Use
     if !is_available(read) {
         return Ok(UserFactors::default());
     }
-    Ok(read.get::<SecondFactors>(&(realm.clone(), user))?.map(|stored| stored.row).unwrap_or_default())
+    Ok(read.get::<SecondFactors>(&(realm.clone(), user))?.map_or_default(|stored| stored.row))
 }
 
 /// Writes a user's factors. Removing the last factor deletes the record, including its recovery codes. Any change of

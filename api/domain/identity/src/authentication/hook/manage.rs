@@ -178,7 +178,7 @@ pub fn set(
     }
     store(tx, realm, name, Some(hook))?;
     // A URL's path or query may contain a credential.
-    let server = Url::parse(&saved.url).map(|url| url.origin().ascii_serialization()).unwrap_or_default();
+    let server = Url::parse(&saved.url).map_or_default(|url| url.origin().ascii_serialization());
     let changes = json!({
         "point": saved.point,
         "format": saved.format,
@@ -260,7 +260,7 @@ pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<BTreeM
         for url in
             [&mut hook.row.url, &mut hook.row.redirect_url, &mut hook.row.token_url].into_iter().filter(|_| !shows_urls)
         {
-            *url = Url::parse(url).map(|url| url.origin().ascii_serialization()).unwrap_or_default();
+            *url = Url::parse(url).map_or_default(|url| url.origin().ascii_serialization());
         }
         hooks.insert(hook.key.1, HookSettings::from_stored(&hook.row)?);
     }

@@ -102,7 +102,7 @@ pub fn redeem(
     };
     let user = link.user.id();
     let link_key = (realm.clone(), *hash);
-    let mailbox_digest = tx.get::<OneTimeLinks>(&link_key)?.map(|stored| stored.row.mailbox_digest).unwrap_or_default();
+    let mailbox_digest = tx.get::<OneTimeLinks>(&link_key)?.map_or_default(|stored| stored.row.mailbox_digest);
     tx.delete::<OneTimeLinks>(&link_key)?;
     let caller = caller.as_user(user);
     let write_access = WriteAccess::from_verified_secret(realm, &caller);

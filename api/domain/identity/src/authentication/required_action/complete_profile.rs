@@ -31,7 +31,7 @@ pub fn missing_fields(read: &impl Read, pending: &LivePendingSignIn) -> Result<V
         return Ok(Vec::new());
     }
     let realm = realm::get(read, pending.user.realm_id())?;
-    Ok(realm.map(|realm| realm.row.profile_fields().missing(&pending.user.row)).unwrap_or_default())
+    Ok(realm.map_or_default(|realm| realm.row.profile_fields().missing(&pending.user.row)))
 }
 
 /// Fills in only the missing fields. `value` returns the user's input for each field. The sign-in continues under

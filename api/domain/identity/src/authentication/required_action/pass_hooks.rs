@@ -91,7 +91,7 @@ pub fn pass_hooks(
         return fail(error.into());
     }
     let (step_hook, step_state) =
-        external_step.map(|(hook, state)| (hook.to_owned(), state.as_bytes().to_vec())).unwrap_or_default();
+        external_step.map_or_default(|(hook, state)| (hook.to_owned(), state.as_bytes().to_vec()));
     let repeats_step = !step_hook.is_empty() && step_hook == pending.record.step_hook;
     let mut record = PendingSignIn { step_hook, step_state, ..pending.record };
     record.passed_hooks.extend(answers.list_passed(user));

@@ -71,7 +71,7 @@ pub(crate) fn create(
         idle_expires_ms: now.plus_ms(u64::from(realm.row.session_idle_seconds) * 1000).0,
         absolute_expires_ms,
         created_revision: tx.revision().0,
-        ip: params.ip.map(|address| address.to_string()).unwrap_or_default(),
+        ip: params.ip.map_or_default(|address| address.to_string()),
         user_agent: sanitise_user_agent(&params.user_agent),
         inherited_sid,
         idp_session,

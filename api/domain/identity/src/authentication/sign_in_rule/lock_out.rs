@@ -60,8 +60,7 @@ fn find_rule_denying_caller(
     let (Some(user), Some(realm)) = (caller.user_id(), realm::get(read, realm)?) else { return Ok(None) };
     let (amr, upstream_acr) = match (caller.session_hash(), caller.access_token()) {
         (Some(hash), _) => session::validate(read, &realm.key, hash)?
-            .map(|session| (session.amr().to_vec(), session.upstream_acr().to_owned()))
-            .unwrap_or_default(),
+            .map_or_default(|session| (session.amr().to_vec(), session.upstream_acr().to_owned())),
         (None, Some(token)) => (token.authentication().1, token.upstream_acr().to_owned()),
         (None, None) => return Ok(None),
     };

@@ -57,7 +57,7 @@ impl RecordSet for RuleListsOfRealm {
 }
 
 pub(super) fn to_key(realm: &RealmId, client: Option<&ClientId>) -> (RealmId, String) {
-    (realm.clone(), client.map(ClientId::to_string).unwrap_or_default())
+    (realm.clone(), client.map_or_default(ClientId::to_string))
 }
 
 /// Returns the client that a list belongs to, or `None` for the realm's list.
@@ -73,7 +73,7 @@ pub(super) fn load(
     if read.level() < RuleLists::SINCE {
         return Ok(Vec::new());
     }
-    Ok(read.get::<RuleLists>(&to_key(realm, client))?.map(|list| list.row.rules).unwrap_or_default())
+    Ok(read.get::<RuleLists>(&to_key(realm, client))?.map_or_default(|list| list.row.rules))
 }
 
 pub(super) fn load_all(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<RuleLists>>, AbortError> {

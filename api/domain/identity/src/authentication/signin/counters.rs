@@ -126,7 +126,7 @@ impl ThrottleCounter {
         let mut hash = [0; 32];
         hash.copy_from_slice(context.sign().as_ref());
         let key = (realm.clone(), hash);
-        let row = read.get::<AttemptCounters>(&key)?.map(|stored| stored.row).unwrap_or_default();
+        let row = read.get::<AttemptCounters>(&key)?.map_or_default(|stored| stored.row);
         Ok(Self { kind, key, row: kind.apply_decay(row, read.now().0) })
     }
 

@@ -100,7 +100,7 @@ pub(crate) fn record_success(
     amr: &[Amr],
     client: Option<&ClientId>,
 ) -> Result<(), AbortError> {
-    let client_id = client.map(ToString::to_string).unwrap_or_default();
+    let client_id = client.map_or_default(ToString::to_string);
     let mut entries = list(tx, realm, user)?;
     let amr = amr.iter().map(|method| method.name().to_owned()).collect();
     entries.insert(0, RecentSignIn { at_ms: tx.now().0, failure: String::new(), count: 1, amr, client_id });

@@ -76,7 +76,7 @@ pub(crate) fn add(
         token_hash: new.token.as_bytes().to_vec(),
         created_ms: tx.now().0,
         expires_ms: tx.now().plus_ms(lifetime_ms).0,
-        ip: new.ip.map(|address| address.to_string()).unwrap_or_default(),
+        ip: new.ip.map_or_default(|address| address.to_string()),
         user_agent: session::sanitise_user_agent(&new.user_agent),
     };
     let changes = json!({ "device": device.id(), "days": days });

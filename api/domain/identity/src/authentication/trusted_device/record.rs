@@ -76,7 +76,7 @@ fn get(read: &impl Read, key: &(RealmId, UserId)) -> Result<Option<StoredRecord<
 
 /// Lists a user's stored devices, including those that are no longer trusted.
 pub(crate) fn list_stored(read: &impl Read, key: &(RealmId, UserId)) -> Result<Vec<TrustedDevice>, AbortError> {
-    Ok(get(read, key)?.map(|stored| stored.row.devices).unwrap_or_default())
+    Ok(get(read, key)?.map_or_default(|stored| stored.row.devices))
 }
 
 /// Lists the devices that are trusted now, newest first. None survives a restore, which may have lost its removal.

@@ -121,7 +121,7 @@ impl AuthenticatedClient {
     pub(crate) fn refresh_binding(&self) -> String {
         let bound =
             self.possession.binding_for(self.record()).ok().flatten().filter(|_| self.method == AuthMethod::None);
-        bound.map(Confirmation::into_thumbprint).unwrap_or_default()
+        bound.map_or_default(Confirmation::into_thumbprint)
     }
 
     /// The client's realm.

@@ -63,7 +63,7 @@ impl ChainVerification {
         let keys = find_anchor(realm, anchor).and_then(|anchor| anchor.keys);
         Self {
             chain_expires_ms,
-            anchor_keys: keys.as_ref().map(KeySet::fingerprints).unwrap_or_default(),
+            anchor_keys: keys.as_ref().map_or_default(KeySet::fingerprints),
             trust_marks: realm.federation_required_marks.split_whitespace().map(str::to_owned).collect(),
             configuration,
         }

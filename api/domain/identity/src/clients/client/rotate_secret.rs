@@ -44,7 +44,7 @@ pub fn is_current_secret(
     caller: &Caller,
 ) -> Result<bool, AbortError> {
     access::authorize_client_management(read, realm, caller, id)?;
-    let hashes = super::get(read, realm, id)?.map(|client| client.row.secrets).unwrap_or_default();
+    let hashes = super::get(read, realm, id)?.map_or_default(|client| client.row.secrets);
     let key = secret::SecretKey::load(read, realm)?;
     Ok(hashes.first().is_some_and(|current| key.verify(id.as_str(), secret.reveal(), current)))
 }

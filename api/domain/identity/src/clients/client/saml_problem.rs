@@ -32,7 +32,7 @@ impl Table for SamlClientProblems {
 
 pub(super) fn load_problem(read: &impl Read, key: &(RealmId, ClientId)) -> Result<SamlClientProblem, AbortError> {
     let stored = if read.level() < SamlClientProblems::SINCE { None } else { read.get::<SamlClientProblems>(key)? };
-    Ok(stored.map(|stored| stored.row).unwrap_or_default())
+    Ok(stored.map_or_default(|stored| stored.row))
 }
 
 pub(super) fn clear_problem(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId) -> Result<(), AbortError> {

@@ -77,7 +77,7 @@ impl SamlClientWarning {
 
 fn format_suggestion(unknown: &str) -> String {
     let suggestion = SamlClientWarning::suggest_claim(unknown);
-    suggestion.map(|claim| format!("; map a claim such as {claim} instead")).unwrap_or_default()
+    suggestion.map_or_default(|claim| format!("; map a claim such as {claim} instead"))
 }
 
 fn describe_days_left(days: u64) -> String {

@@ -74,7 +74,7 @@ pub fn next_task(view: &View<'_>, chain: &AuditChain) -> Result<Option<Checkpoin
     let name = chain.name().to_owned();
     let build_task = |action, head| Some(CheckpointTask { chain: chain.clone(), action, head, due_at: now });
     let head = view.audit_head(chain.name())?;
-    let last = view.get::<Checkpoints>(&name)?.map(|stored| stored.row).unwrap_or_default();
+    let last = view.get::<Checkpoints>(&name)?.map_or_default(|stored| stored.row);
     let new_events = head.count.saturating_sub(last.count);
     if new_events >= CHECKPOINT_AFTER_EVENTS
         || (new_events > 0 && now.0 >= last.at_ms.saturating_add(CHECKPOINT_AFTER_MS))

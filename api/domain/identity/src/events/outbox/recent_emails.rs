@@ -96,7 +96,7 @@ pub fn list_recent_emails(
     }
     let mailboxes: BTreeSet<String> = match user {
         Some(id) => {
-            let addresses = read_access.user(id)?.map(|user| user.row.emails).unwrap_or_default();
+            let addresses = read_access.user(id)?.map_or_default(|user| user.row.emails);
             addresses.iter().map(|address| mailbox::key(&address.value)).filter(|key| !key.is_empty()).collect()
         }
         None => BTreeSet::from([String::new()]),

@@ -154,7 +154,7 @@ impl RejectionCounter {
     ) {
         let origin = RejectionOrigin {
             kind: if reason == SignInFailure::Throttled { RejectionKind::SignInDelayed } else { RejectionKind::SignIn },
-            subject: user.map(|user| user.to_string()).unwrap_or_default(),
+            subject: user.map_or_default(|user| user.to_string()),
             network: ip.map(source_network),
             reason: user.map(|_| reason),
             client: user.and(client),

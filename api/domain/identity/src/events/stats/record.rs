@@ -12,7 +12,7 @@ use crate::tables;
 /// Retention of statistics: a year, plus the days that it is compared with.
 pub(super) const RETENTION_MS: u64 = 400 * DAY_MS;
 /// Interval at which a node writes its counts. A crash loses at most this much.
-const FLUSH_INTERVAL: Duration = Duration::from_secs(5 * 60);
+const FLUSH_INTERVAL: Duration = Duration::from_mins(5);
 
 /// One node's counts for one day.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
@@ -85,7 +85,7 @@ pub fn write_counts(
     let kept_until_ms = tx.now().plus_ms(RETENTION_MS).0;
     for (realm, new_counts) in counts {
         let key = (realm.clone(), day, node);
-        let mut total = tx.get::<DailyStats>(&key)?.map(|stored| stored.row.to_counts()).unwrap_or_default();
+        let mut total = tx.get::<DailyStats>(&key)?.map_or_default(|stored| stored.row.to_counts());
         total.merge(new_counts);
         let UsageCounts { sign_ins, users, tokens, failed_sign_ins } = total;
         let failed_sign_ins = if tx.level() >= ClusterLevel::RELEASE_0_4 { failed_sign_ins } else { 0 };

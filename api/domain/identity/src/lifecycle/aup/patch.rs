@@ -82,7 +82,7 @@ impl AupPatch {
         before: Option<&AcceptableUsePolicy>,
         now: Timestamp,
     ) -> Result<AcceptableUsePolicy, InvalidAupError> {
-        let old = before.map(|before| before.document.clone()).unwrap_or_default();
+        let old = before.map_or_default(|before| before.document.clone());
         let old_days = before.map_or(0, |before| before.terms.validity_days);
         let days = self.validity_days.unwrap_or(old_days);
         let row = AupDocument {

@@ -36,7 +36,7 @@ pub fn erase(
     {
         return fail(DeleteUserError::LastAdministrator);
     }
-    let row = stored_user.as_ref().map(|user| user.row.clone()).unwrap_or_default();
+    let row = stored_user.as_ref().map_or_default(|user| user.row.clone());
     let erased = build_record(tx, realm, id, &row)?;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ErasedUsers>((realm.clone(), pseudonym), erased)?;

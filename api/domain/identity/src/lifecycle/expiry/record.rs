@@ -99,7 +99,7 @@ impl ExpiryState {
     /// Records the deadline that the stage's email gives, and the email's ID.
     #[must_use]
     pub fn with_notice(self, until_ms: u64, message: Option<MessageId>) -> Self {
-        Self { until_ms, message_id: message.map(|id| id.0.to_vec()).unwrap_or_default(), ..self }
+        Self { until_ms, message_id: message.map_or_default(|id| id.0.to_vec()), ..self }
     }
 
     /// Postpones the stage by `ms` milliseconds, and forgets its email.

@@ -117,7 +117,7 @@ impl KeyRing {
             },
             _ => Self::load(read, realm, entity)?.map(|ring| ring.active),
         };
-        let certificates = pem.map(|pem| parse_certificates(&pem)).unwrap_or_default();
+        let certificates = pem.map_or_default(|pem| parse_certificates(&pem));
         Ok(certificates.first().and_then(|der| certificate::expiry(der)).map(|seconds| seconds * 1000))
     }
 

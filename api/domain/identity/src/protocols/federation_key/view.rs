@@ -55,7 +55,7 @@ pub struct FederationKeyView {
 /// Returns the ID of a key, or an empty string if it is not a valid key for the entity.
 pub(super) fn derive_id(entity: &FederationEntity, key: &[u8]) -> String {
     if *entity == FederationEntity::OpenIdFederation {
-        return EntityKey::parse(key).map(|key| key.id().to_owned()).unwrap_or_default();
+        return EntityKey::parse(key).map_or_default(|key| key.id().to_owned());
     }
     let fingerprint = parse_certificates(key).first().map(|der| certificate::sha256_fingerprint(der));
     fingerprint.unwrap_or_default().to_ascii_lowercase().replace(':', "").chars().take(ID_DIGITS).collect()
@@ -95,7 +95,7 @@ pub fn list_keys(
     caller: &Caller,
 ) -> Result<Vec<FederationKeyView>, AbortError> {
     access::authorize(read, realm, caller, Permission::ReadRealm)?;
-    Ok(KeyRing::load(read, realm, entity)?.map(|ring| ring.describe(entity)).unwrap_or_default())
+    Ok(KeyRing::load(read, realm, entity)?.map_or_default(|ring| ring.describe(entity)))
 }
 
 /// Returns an entity's active key, which its public metadata also shows.

@@ -227,7 +227,7 @@ pub fn begin_idp_initiated_login(
     let listed_format = NAME_ID_FORMATS.into_iter().find(|(_, uri)| *uri == saml.service_provider.name_id_format);
     let request = VerifiedAuthnRequest {
         acs_url: saml.service_provider.default_acs_url.clone(),
-        name_id_format: listed_format.map(|(_, uri)| uri.to_owned()).unwrap_or_default(),
+        name_id_format: listed_format.map_or_default(|(_, uri)| uri.to_owned()),
         ..VerifiedAuthnRequest::default()
     };
     Ok(build_authorization_url(read, &client, saml, request, relay_state)?.ok())

@@ -113,7 +113,7 @@ impl<'a> StateComparison<'a> {
             },
             _ => None,
         };
-        let realm = realm.map(ToString::to_string).unwrap_or_default();
+        let realm = realm.map_or_default(ToString::to_string);
         Ok(Some(Restriction {
             realm,
             table,

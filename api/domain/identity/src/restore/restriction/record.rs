@@ -59,7 +59,7 @@ impl Table for RevertedRestrictions {
 /// Returns the steps that store the list for the restore that begins incarnation `incarnation`.
 pub(in crate::restore) fn store_steps(incarnation: u64, reverted: &[Restriction]) -> Vec<RestoreStep<'static>> {
     let to_record = |(number, restriction): (u64, &Restriction)| {
-        let user = restriction.user.as_ref().map(|(id, _)| id.0.to_vec()).unwrap_or_default();
+        let user = restriction.user.as_ref().map_or_default(|(id, _)| id.0.to_vec());
         let row = RevertedRestriction { table: restriction.table.to_owned(), user, change: restriction.change.clone() };
         ((restriction.realm.clone(), incarnation, number), row)
     };

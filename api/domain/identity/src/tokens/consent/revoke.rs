@@ -44,7 +44,7 @@ pub fn revoke(
         return fail(AccessNotFoundError);
     }
     let families = count_active_families(tx, realm, user, client)?;
-    let Consent { approvals, exchange } = tx.get::<Consents>(&key)?.map(|consent| consent.row).unwrap_or_default();
+    let Consent { approvals, exchange } = tx.get::<Consents>(&key)?.map_or_default(|consent| consent.row);
     tx.delete::<Consents>(&key)?;
     tx.touch::<ConsentNotBefore>(&key);
     let remembered = !approvals.is_empty();

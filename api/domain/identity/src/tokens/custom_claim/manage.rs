@@ -23,7 +23,7 @@ fn load(read: &impl Read, realm: &RealmId, owner: &ClaimOwner) -> Result<ClaimSe
     if read.level() < ClaimSets::SINCE {
         return Ok(ClaimSet::default());
     }
-    Ok(read.get::<ClaimSets>(&owner.to_key(realm))?.map(|stored| stored.row).unwrap_or_default())
+    Ok(read.get::<ClaimSets>(&owner.to_key(realm))?.map_or_default(|stored| stored.row))
 }
 
 /// Writes an owner's claims, and the flag by which token requests know that there are claims to read.

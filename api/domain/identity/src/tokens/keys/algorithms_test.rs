@@ -58,7 +58,7 @@ fn verify_like_a_client(fixture: &TokenFixture, token: &str, alg: Algorithm) -> 
     let header = decode_header(token).unwrap();
     assert_eq!(header.alg, alg);
     let key = match header.kid {
-        None => DecodingKey::from_secret(SECRET.as_bytes()),
+        None => DecodingKey::from_secret(SECRET.as_bytes()).unwrap(),
         Some(kid) => {
             let set = fixture.store.with_view(|view| render_jwks(view, &vo())).unwrap();
             let set: JwkSet = serde_json::from_str(&set).unwrap();

@@ -180,7 +180,7 @@ impl IdTokenSigner {
 
     /// Signs a compact JWS that is not an ID token, with this `typ`.
     pub(crate) fn sign_with_typ(&self, typ: &str, claims_json: &[u8]) -> Result<String, SignError> {
-        let kid = self.kid().map(|kid| format!(r#""kid":"{kid}","#)).unwrap_or_default();
+        let kid = self.kid().map_or_default(|kid| format!(r#""kid":"{kid}","#));
         let header = BASE64_URL_SAFE_NO_PAD.encode(format!(r#"{{{kid}"alg":"{}","typ":"{typ}"}}"#, self.alg.name()));
         match &self.source {
             SigningSource::Key(signer) if self.alg.is_rsa_variant() => {

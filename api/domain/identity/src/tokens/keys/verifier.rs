@@ -174,7 +174,10 @@ pub(crate) fn verify_with_client_secret<C: DeserializeOwned, E>(
         IdTokenAlg::Hs512 => Algorithm::HS512,
         _ => return Ok(Err(TokenVerificationError::Algorithm)),
     };
-    let results = secrets.iter().map(|secret| verify_signature(token, &DecodingKey::from_secret(secret), alg, issuer));
+    let results = secrets.iter().map(|secret| {
+        let key = DecodingKey::from_secret(secret).map_err(|_| TokenVerificationError::UnknownKey)?;
+        verify_signature(token, &key, alg, issuer)
+    });
     Ok(results.reduce(Result::or).unwrap_or(Err(TokenVerificationError::UnknownKey)))
 }
 

@@ -95,9 +95,7 @@ impl PolicyFields {
     /// Parses `name=value`. Text without `=` yields an empty name, which is rejected when the policy is validated.
     #[must_use]
     pub fn parse_attribute_condition(text: &str) -> (String, String) {
-        text.split_once('=')
-            .map(|(name, value)| (text::trim(name).to_owned(), text::trim(value).to_owned()))
-            .unwrap_or_default()
+        text.split_once('=').map_or_default(|(name, value)| (text::trim(name).to_owned(), text::trim(value).to_owned()))
     }
 
     /// Validates the fields and returns them with the scopes deduplicated and in their stored, normalised form.

@@ -162,7 +162,7 @@ pub(super) fn build_claims(permit: &TokenPermit, jti: &Jti) -> Result<(u64, Vec<
         client_id: permit.client.as_str(),
         auth_time: user_login.and_then(UserLogin::auth_time),
         acr: user_login.and_then(UserLogin::acr),
-        amr: user_login.map(UserLogin::amr).unwrap_or_default(),
+        amr: user_login.map_or_default(UserLogin::amr),
         act: permit.exchanged_subject.as_ref().and_then(|exchanged| act::build_claim(&exchanged.actors)),
         cnf: permit.confirmation.as_ref(),
         user_claims,

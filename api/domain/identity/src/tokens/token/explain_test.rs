@@ -191,7 +191,7 @@ fn an_explanation_equals_what_is_issued() {
             let issue_result = issue_through_endpoints(&fixture, app, user, &requested);
             let context = format!("world {fixture_index} case {case_index}: {app} {user:?} {requested}");
             assert_eq!(reported.outcome, issue_result.clone().map(|(scopes, _)| scopes), "{context}");
-            assert_eq!(reported.groups, issue_result.map(|(_, groups)| groups).unwrap_or_default(), "{context}");
+            assert_eq!(reported.groups, issue_result.map_or_default(|(_, groups)| groups), "{context}");
 
             let client_scopes = fixture
                 .store

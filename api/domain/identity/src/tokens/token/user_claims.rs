@@ -349,7 +349,7 @@ impl TokenUser {
 fn with_single_claims(scopes: &ScopeList, release: impl Fn(&ScopeList) -> Map<String, Value>) -> Map<String, Value> {
     let mut out = release(scopes);
     for (claim, parent) in scopes.iter().filter_map(|scope| parse_single_claim(scope.as_str())) {
-        let parent_claims = ScopeList::parse(parent).map(|parent| release(&parent)).unwrap_or_default();
+        let parent_claims = ScopeList::parse(parent).map_or_default(|parent| release(&parent));
         // Some clients trust an email address unless it is explicitly marked as unverified.
         out.extend(
             parent_claims

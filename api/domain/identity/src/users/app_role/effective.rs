@@ -49,7 +49,7 @@ impl<'a, R: Read> CatalogueCache<'a, R> {
             Entry::Vacant(entry) if self.read.level() < RoleCatalogues::SINCE => entry.insert(RoleCatalogue::default()),
             Entry::Vacant(entry) => {
                 let stored = self.read.get::<RoleCatalogues>(&(self.realm.clone(), application.to_owned()))?;
-                entry.insert(stored.map(|stored| stored.row).unwrap_or_default())
+                entry.insert(stored.map_or_default(|stored| stored.row))
             }
         })
     }

@@ -147,14 +147,14 @@ pub fn create(
     let row = Group {
         name,
         name_at_source,
-        parent: new.parent.map(|parent| parent.0.to_vec()).unwrap_or_default(),
+        parent: new.parent.map_or_default(|parent| parent.0.to_vec()),
         description: new.description.clone(),
         labels: new.labels.clone(),
         attributes: new.attributes.clone(),
         external_id: new.external_id.clone(),
         created_ms: now,
         modified_ms: now,
-        source: new.source.as_ref().map(ToString::to_string).unwrap_or_default(),
+        source: new.source.as_ref().map_or_default(ToString::to_string),
     };
     if references::is_reserved(tx, realm, &row, caller)?
         && tx.find::<GroupByName>(&(realm.clone(), new.parent.unwrap_or(ROOT), fold::group_name(&row.name)))?.is_none()

@@ -123,7 +123,7 @@ pub fn set_parent(
     let own_roles =
         access::CurrentRoles::load_if_caller_among(tx, realm, caller, members.iter().map(|(user, _)| *user))?;
     let mut row = stored.row.clone();
-    row.parent = parent.map(|parent| parent.0.to_vec()).unwrap_or_default();
+    row.parent = parent.map_or_default(|parent| parent.0.to_vec());
     row.modified_ms = tx.now().0;
     if let Err(error) = references::prepare_rename(tx, &stored, &row, caller)? {
         return fail(MoveGroupError::NameConflict(error));

@@ -196,7 +196,7 @@ fn decode_string(value: &Any<'_>) -> Option<String> {
             std::str::from_utf8(value.data).ok().map(str::to_owned)
         }
         Tag::BmpString => {
-            let units = value.data.chunks_exact(2).filter_map(|pair| <[u8; 2]>::try_from(pair).ok());
+            let units = value.data.as_chunks::<2>().0.iter().copied();
             let units: Vec<u16> = units.map(u16::from_be_bytes).collect();
             String::from_utf16(&units).ok()
         }

@@ -31,7 +31,7 @@ pub fn link_own_certificate(
     let stored = lookup::get(tx, realm, id)?;
     let existing =
         stored.iter().flat_map(|stored| &stored.row.certificates).find(|certificate| identity.matches(certificate));
-    let label = existing.map(|existing| existing.label.clone()).unwrap_or_default();
+    let label = existing.map_or_default(|existing| existing.label.clone());
     let new = NewCertificate { identity: identity.clone(), label, primary: false };
     add_certificate(tx, realm, id, &new, Provenance::SelfService, caller)
 }

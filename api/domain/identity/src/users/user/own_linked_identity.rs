@@ -42,7 +42,7 @@ pub fn unlink_own_identity(
     identity: &LinkedIdentity,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UnlinkOwnIdentityError> {
-    let row = lookup::get(tx, realm, id)?.map(|stored| stored.row).unwrap_or_default();
+    let row = lookup::get(tx, realm, id)?.map_or_default(|stored| stored.row);
     let is_sibling = |linked: &&LinkedIdentity| {
         (linked.kind, identity.kind) == (LinkedIdentity::SAML, LinkedIdentity::SAML) && linked.issuer == identity.issuer
     };

@@ -101,7 +101,7 @@ fn load(read: &impl Read, key: &(RealmId, UserId)) -> Result<Vec<StoredProxy>, A
     if read.level() < StoredProxies::SINCE {
         return Ok(Vec::new());
     }
-    Ok(read.get::<StoredProxies>(key)?.map(|list| list.row.proxies).unwrap_or_default())
+    Ok(read.get::<StoredProxies>(key)?.map_or_default(|list| list.row.proxies))
 }
 
 /// Writes those of the proxies that have not expired, and that one of the user's certificates refers to.

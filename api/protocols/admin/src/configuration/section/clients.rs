@@ -115,7 +115,7 @@ fn parse_overlap(desired: &ItemFields) -> Result<Option<u32>, Problem> {
 /// Builds a patch of the fields that differ. An omitted field is unset.
 fn build_patch(desired: &ItemFields, old: Option<&StoredItem>, metadata: Option<&str>) -> Result<ClientPatch, Problem> {
     let mut patch_fields = desired.clone();
-    let stored = old.map(|old| old.fields.clone()).unwrap_or_default();
+    let stored = old.map_or_default(|old| old.fields.clone());
     if let Some(field) = [SECRET, METADATA].into_iter().find(|field| patch_fields.contains_key(*field)) {
         return Err(bad_request(format!(
             "{field}: must be given by reference, as {{file: PATH}} or {{env: VARIABLE}}"
@@ -185,7 +185,7 @@ pub(super) fn list_saml_warnings(
     };
     let stored = context.authorize_read(view)?.client(&id)?;
     let mut warnings = patch.list_saml_overrides(stored.as_ref().map(|stored| &stored.row), view.level());
-    let mut row = stored.map(|stored| stored.row).unwrap_or_default();
+    let mut row = stored.map_or_default(|stored| stored.row);
     if row.saml.is_some() || patch.describes_service_provider() {
         row.scope = patch.scope.unwrap_or_default();
         row.saml.get_or_insert_default().attributes = patch.saml_attributes.unwrap_or_default();

@@ -43,8 +43,7 @@ pub(super) fn write(tx: &mut Tx<'_>, context: &ConfigContext, name: &str, desire
         .iter()
         .map(|group| resolve_holder(tx, realm, None, Some(group), caller))
         .collect::<Result<Vec<_>, _>>()?;
-    for (_, old) in role::find_with_groups(tx, realm, &role_name, caller)?.map(|(_, groups)| groups).unwrap_or_default()
-    {
+    for (_, old) in role::find_with_groups(tx, realm, &role_name, caller)?.map_or_default(|(_, groups)| groups) {
         if !holders.contains(&old) {
             role::revoke(tx, realm, &role_name, old, caller)?;
         }

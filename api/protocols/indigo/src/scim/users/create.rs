@@ -29,7 +29,7 @@ pub(super) async fn create_user(call: &AuthenticatedCall, input: &UserInput) -> 
         let (fields, identities) = validated.clone()?;
         let realm = call.load_realm(tx)?;
         let name = fields.user_name.clone().unwrap_or_default();
-        let email = fields.emails.iter().flatten().next().map(|email| email.value.clone()).unwrap_or_default();
+        let email = fields.emails.iter().flatten().next().map_or_default(|email| email.value.clone());
         let new = NewUser { id, fields, provenance: Provenance::Provisioning };
         let hash = password.as_ref().map(|password| &password.hash);
         let created = match user::create(tx, &realm, &new, hash, &call.caller)?.into_inner() {

@@ -200,7 +200,7 @@ pub(super) fn conflict_messages(fields: &UserPatch) -> ConflictMessages {
 }
 
 fn user_name_and_email(fields: &UserPatch) -> (String, String) {
-    let email = fields.emails.iter().flatten().next().map(|email| email.value.clone()).unwrap_or_default();
+    let email = fields.emails.iter().flatten().next().map_or_default(|email| email.value.clone());
     (fields.user_name.clone().unwrap_or_default(), email)
 }
 

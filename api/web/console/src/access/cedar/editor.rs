@@ -83,7 +83,7 @@ fn select_texts(request: &AuthenticatedRequest, stored: &PolicySetFiles, roles: 
     } else if stored.version == 0 {
         example::build_files(roles.first().map(String::as_str))
     } else {
-        FILES.map(|(suffix, ..)| find_file(stored, suffix).map(|(_, text)| text.clone()).unwrap_or_default())
+        FILES.map(|(suffix, ..)| find_file(stored, suffix).map_or_default(|(_, text)| text.clone()))
     }
 }
 
@@ -107,7 +107,7 @@ pub(super) async fn render(
         let versions = policy::list_versions(view, realm, id, caller)?.into_iter();
         let layout = request.layout(view, MenuSection::Access)?;
         Ok(CedarEditorPage {
-            csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+            csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
             layout: PageLayout { failed: !errors.is_empty(), ..layout },
             signed_in_user_id: request.user_id().to_string(),
             client_id: id.to_owned(),

@@ -115,7 +115,7 @@ fn build_page(
     let layout = request.layout(view, MenuSection::Requests)?;
     Ok(Some(ExpiringMembershipsPage {
         tabs: build_tabs(request, view, Some(RequestsTab::Groups))?,
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         signed_in_user_id: request.user_id().to_string(),
         layout,
         group: group.to_string(),

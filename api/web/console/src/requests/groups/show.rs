@@ -89,7 +89,7 @@ impl GroupRequestRow {
         Self {
             id: request.id.to_string(),
             name: request.display_name(),
-            email: request.user.row.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
+            email: request.user.row.primary_email().map_or_default(|email| email.value.clone()),
             user_name: request.user.row.user_name,
             group: request.group_name,
             notes: request.row.notes,
@@ -174,7 +174,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRe
     let layout = request.layout(view, MenuSection::Requests)?;
     Ok(GroupRequestsPage {
         tabs: build_tabs(request, view, Some(RequestsTab::Groups))?,
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         signed_in_user_id: request.user_id().to_string(),
         layout,
         outcomes,

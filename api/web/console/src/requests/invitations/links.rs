@@ -136,7 +136,7 @@ async fn render_once(
     let [name_input, limit_inputs @ ..] = build_inputs(lang, now_ms).map(|input| input.with_submitted(request.form()));
     let failed = !errors.is_empty();
     let template = InvitationLinksPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         signed_in_user_id: request.user_id().to_string(),
         layout: PageLayout { failed, ..layout },
         nonce: nonce::get_or_generate(request)?,

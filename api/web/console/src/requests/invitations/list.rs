@@ -82,7 +82,7 @@ impl InvitationRow {
         } = open;
         let claim = claimant.map(|row| InvitationClaim {
             name: display_name(&row),
-            email: row.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
+            email: row.primary_email().map_or_default(|email| email.value.clone()),
             text: message_with_text(lang, "invite-claim", "address", &invitation.row.email),
             approvable_groups,
         });
@@ -138,7 +138,7 @@ async fn render_once(request: &AuthenticatedRequest, state: InvitationsPageState
     let (claims, open) =
         visible.into_iter().map(|open| InvitationRow::new(lang, open)).partition(|row| row.claim.is_some());
     let template = InvitationsPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         signed_in_user_id: request.user_id().to_string(),
         layout,
         error,

@@ -145,7 +145,7 @@ fn build_page(
     };
     let layout = request.layout(view, MenuSection::Requests)?;
     Ok(Some(RegistrationDetailPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         signed_in_user_id: request.user_id().to_string(),
         layout,
         id: id.to_string(),

@@ -100,7 +100,7 @@ fn build_page(request: &AuthenticatedRequest, view: &View<'_>) -> Result<Registr
     Ok(RegistrationListPage {
         rows: rows.collect::<Result<_, _>>()?,
         tabs: build_tabs(request, view, Some(RequestsTab::Registrations))?,
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         signed_in_user_id: request.user_id().to_string(),
         layout,
         outcomes,

@@ -88,7 +88,7 @@ impl ReturnTarget {
     }
 
     pub(super) fn fields(&self) -> Vec<(String, String)> {
-        let user = self.user.map(|id| id.to_string()).unwrap_or_default();
+        let user = self.user.map_or_default(|id| id.to_string());
         let pairs = self.filter.fields().into_iter().chain([(RETURN_TO_USER_FIELD, user.as_str())]);
         pairs.filter(|(_, value)| !value.is_empty()).map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
     }

@@ -56,7 +56,7 @@ fn profile_facts(request: &AuthenticatedRequest, user: &StoredRecord<Users>, can
         details.extend(row.emails.iter().map(|email| ("account-email", email.value.clone())));
         details.extend(row.managed.as_ref().map(|managed| ("source-one", managed.source_id.clone())));
         details.push(("field-affiliation", row.affiliation.clone()));
-        details.push(("field-phone", row.phones.first().map(|phone| phone.value.clone()).unwrap_or_default()));
+        details.push(("field-phone", row.phones.first().map_or_default(|phone| phone.value.clone())));
         details.push(("account-since", time_format::format_date(lang, row.created_ms).text));
     }
     details.into_iter().filter(|(_, value)| !value.is_empty()).map(|(key, value)| (lang.text(key), value)).collect()
@@ -104,7 +104,7 @@ fn build_page(
         });
     }
     Ok(UserPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         layout,
         name: user_label(user),
         subtitle: subtitle.join(" · "),

@@ -71,7 +71,7 @@ pub(super) async fn render(
     let failed = !errors.is_empty();
     let orders = DATE_ORDERS.map(|(_, value, key)| InputChoice::new(value, lang.text(key)));
     let template = ImportFormPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         layout: PageLayout { failed, ..layout },
         signed_in_user_id: request.user_id().to_string(),
         limit: format_limit(lang, "import-limit"),

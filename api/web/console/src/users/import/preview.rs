@@ -138,7 +138,7 @@ pub(super) async fn render(
         ("import-skip", skipped),
     ];
     let template = PreviewPage {
-        csrf: layout.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
+        csrf: layout.menu.as_ref().map_or_default(|menu| menu.csrf.clone()),
         layout,
         signed_in_user_id: request.user_id().to_string(),
         encoded_list: BASE64_URL_SAFE_NO_PAD.encode(list),

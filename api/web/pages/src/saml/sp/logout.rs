@@ -21,7 +21,7 @@ use crate::saml::page::{SIGNED_OUT_URL, generate_message_id, render_external_log
 
 const REQUEST: &str = "SAMLRequest";
 /// How long the user may take at the IdP.
-const MAX_LOGOUT_DURATION: Duration = Duration::from_secs(30 * 60);
+const MAX_LOGOUT_DURATION: Duration = Duration::from_mins(30);
 
 /// Returns the page that leads to the IdP of a terminated session, and from there to `next`; `None` if there is no IdP
 /// to notify.
@@ -109,7 +109,7 @@ async fn handle_logout_request(
     page_request: &PageRequest,
     received: Result<ReceivedMessage, saml_sp::SamlError>,
 ) -> Result<Response, PageError> {
-    let sender = ClaimedSender::new("", &received.as_ref().map(ReceivedMessage::issuer).unwrap_or_default());
+    let sender = ClaimedSender::new("", &received.as_ref().map_or_default(ReceivedMessage::issuer));
     let result = match received {
         Ok(received) => execute_logout_request(page_request, &received).await?,
         Err(error) => Err(error.into()),

@@ -139,14 +139,14 @@ pub fn build_member_defaults(
     id: &ClientId,
     cause: &ResolutionCause,
 ) -> Result<Map<String, Value>, AbortError> {
-    let row = client::get(read, &realm.key, id)?.map(|stored| stored.row).unwrap_or_default();
+    let row = client::get(read, &realm.key, id)?.map_or_default(|stored| stored.row);
     let selection = scopes::select(&realm.row, &realm_scope::list_known(read, &realm.key)?, &row, None)?;
     let mut grants: Vec<_> = GrantType::ALL.iter().copied().filter(|grant| row.allows_grant(*grant)).collect();
     if grants.is_empty() {
         grants = vec![GrantType::AuthorizationCode, GrantType::RefreshToken];
     }
     let defaults = [
-        ("scope", json!(selection.map(|selection| selection.granted.to_string()).unwrap_or_default())),
+        ("scope", json!(selection.map_or_default(|selection| selection.granted.to_string()))),
         ("grant_types", grants.into_iter().map(GrantType::name).collect()),
         ("response_types", json!([ResponseType::Code.name()])),
         ("token_endpoint_auth_method", json!(cause.default_auth_method().name())),

@@ -130,7 +130,7 @@ pub fn register(
     client.registration_access_token_hash = credentials.token.hash().as_bytes().to_vec();
     crate::clients::client::put(tx, &realm.key, id, &client)?;
     let expires_ms = tx.now().plus_ms(if user_id.is_some() { IDLE_LIFETIME_MS } else { UNUSED_LIFETIME_MS }).0;
-    let registered_by = user_id.map(|user_id| user_id.0.to_vec()).unwrap_or_default();
+    let registered_by = user_id.map_or_default(|user_id| user_id.0.to_vec());
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Registrations>(
         (realm.key.clone(), id.clone()),

@@ -23,7 +23,7 @@ pub fn set_token(
     let write_access = access::authorize_client_management(tx, realm, caller, id)?;
     let Some(stored) = client::get(tx, realm, id)? else { return fail(ClientNotFoundError) };
     let row = Client {
-        registration_access_token_hash: token.map(|token| token.hash().as_bytes().to_vec()).unwrap_or_default(),
+        registration_access_token_hash: token.map_or_default(|token| token.hash().as_bytes().to_vec()),
         previous_registration_token_hash: Vec::new(),
         ..stored.row
     };

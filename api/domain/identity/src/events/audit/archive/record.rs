@@ -44,7 +44,7 @@ impl Archive {
         if read.level() < Archives::SINCE {
             return Ok(Self::default());
         }
-        Ok(read.get::<Archives>(&chain.name().to_owned())?.map(|stored| stored.row).unwrap_or_default())
+        Ok(read.get::<Archives>(&chain.name().to_owned())?.map_or_default(|stored| stored.row))
     }
 
     pub(super) fn store(self, tx: &mut Tx<'_>, chain: &AuditChain) -> Result<(), AbortError> {

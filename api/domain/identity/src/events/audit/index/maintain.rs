@@ -95,7 +95,7 @@ fn build_entries(mut events: Vec<(u8, BTreeSet<TermHash>)>) -> BTreeMap<TermHash
 }
 
 fn load_offsets(tx: &Tx<'_>, chain: &AuditChain, term: TermHash, block: u64) -> Result<Vec<u8>, AbortError> {
-    Ok(tx.get::<IndexEntries>(&entry_key(chain, term, block))?.map(|entry| entry.row.offsets).unwrap_or_default())
+    Ok(tx.get::<IndexEntries>(&entry_key(chain, term, block))?.map_or_default(|entry| entry.row.offsets))
 }
 
 fn remove_block(tx: &mut Tx<'_>, chain: &AuditChain, block: u64) -> Result<(), AbortError> {

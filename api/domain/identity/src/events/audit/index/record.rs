@@ -74,7 +74,7 @@ impl IndexedRange {
         if read.level() < IndexedRanges::SINCE {
             return Ok(Self::default());
         }
-        Ok(read.get::<IndexedRanges>(&chain.name().to_owned())?.map(|stored| stored.row).unwrap_or_default())
+        Ok(read.get::<IndexedRanges>(&chain.name().to_owned())?.map_or_default(|stored| stored.row))
     }
 
     pub(super) fn store(self, tx: &mut Tx<'_>, chain: &AuditChain) -> Result<(), AbortError> {

@@ -111,7 +111,7 @@ pub fn create_authorization(
             created_ms: now.0,
             valid_until_ms: expiry.0,
             expires_ms: expiry.plus_ms(EXPIRED_RETENTION_MS).0,
-            ip: caller.ip.map(|address| address.to_string()).unwrap_or_default(),
+            ip: caller.ip.map_or_default(|address| address.to_string()),
             ..DeviceCode::default()
         };
         if tx.insert::<DeviceCodes>((client.realm_id().clone(), device_code.hash()), row)?.is_ok() {

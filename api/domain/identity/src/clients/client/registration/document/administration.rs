@@ -32,7 +32,7 @@ pub(crate) fn expand_patch(
         }
     }
     if patch.jwk.is_none() && patch.jwks_uri.is_none() {
-        patch.jwk = Some(metadata.jwks.map(|keys| keys.to_string()).unwrap_or_default());
+        patch.jwk = Some(metadata.jwks.map_or_default(|keys| keys.to_string()));
         patch.jwks_uri = Some(metadata.jwks_uri.unwrap_or_default());
     }
     macro_rules! fill {
