@@ -8,8 +8,8 @@ use rustls::{Error, NamedGroup, PeerMisbehaved};
 /// The size of a P-521 point in TLS: uncompressed, with a leading `4` followed by both coordinates.
 const POINT_BYTES: usize = 1 + 2 * 66;
 
-/// Returns the default rustls provider with P-521 key exchange added as the last choice, because ARC clients offer
-/// nothing else.
+/// Returns the default rustls provider with P-521 key exchange added, because ARC clients offer nothing else. A rustls
+/// server prefers P-521 and P-384 to X25519, so other clients without post-quantum key exchange may use it too.
 #[must_use]
 pub fn crypto_provider() -> CryptoProvider {
     let mut provider = aws_lc_rs::default_provider();

@@ -228,12 +228,14 @@ pub fn set(
     let mut row = fields.validate(tx, realm)?;
     let new_secret = fields.parse_secret()?;
     let old = tx.get::<Subscriptions>(&subscription_key)?.map(|stored| stored.row);
+    // The stored URL is parsed again, because an earlier release may have normalised it differently.
+    let has_same_url = |stored: &str| Url::parse(stored).is_ok_and(|url| url.as_str() == row.url);
     match &old {
         None if tx.all::<SubscriptionsOfRealm>(realm)?.len() >= MAX_SUBSCRIPTIONS => {
             return AuthorizationError::LimitExceeded(MAX_SUBSCRIPTIONS, "event subscriptions").into_result();
         }
         // The IDs that one SCIM service assigned would identify different users at another.
-        Some(old) if old.kind != row.kind || (fields.kind == SubscriptionKind::Scim && old.url != row.url) => {
+        Some(old) if old.kind != row.kind || (fields.kind == SubscriptionKind::Scim && !has_same_url(&old.url)) => {
             return AuthorizationError::invalid_field(
                 "url",
                 "the kind of a subscription and the URL of a SCIM target cannot be changed: create another \

@@ -4,13 +4,14 @@ use std::time::Duration;
 
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use raft_store_core::DAY_MS;
+use raft_store_core::{DAY_MS, Read as _, Tx, TxDecision};
 use serde_json::{Value, json};
 use woad_identity::UserId;
 use woad_identity::authentication::password;
 use woad_identity::authentication::session;
 use woad_identity::events::outbox;
 use woad_identity::events::schedule::ScheduleCursor;
+use woad_identity::events::subscription::{Subscription, Subscriptions};
 use woad_identity::lifecycle::erasure;
 use woad_identity::tokens::keys::KeyCache;
 use woad_identity::users::admin_role::Role;
@@ -444,4 +445,20 @@ fn a_user_without_a_display_name_is_sent_with_one() {
     let target = fixture.target().unwrap();
     let task = fixture.memory_store.with_view(|view| target.plan_task(view, user, false)).unwrap().unwrap();
     assert!(matches!(&task.desired, DesiredScimUser::Active(sent) if sent["displayName"] == "Zoë Lund"), "{task:?}");
+}
+
+#[test]
+fn a_scim_target_whose_url_was_normalised_differently_can_be_updated() {
+    let fixture = Fixture::new();
+    let url = "https://crm.example/a^b";
+    fixture.set_subscription(&json!({ "kind": "scim", "url": url })).unwrap();
+    let key = (vo(), "crm".to_owned());
+    let store_as_in_release_0_3 = |tx: &mut Tx<'_>| {
+        let row = tx.get::<Subscriptions>(&key)?.unwrap().row;
+        tx.put::<Subscriptions>(key.clone(), Subscription { url: url.to_owned(), ..row })?.unwrap();
+        Ok(TxDecision::Commit(()))
+    };
+    fixture.memory_store.run(store_as_in_release_0_3).unwrap();
+    fixture.set_subscription(&json!({ "kind": "scim", "url": url })).unwrap();
+    assert!(fixture.set_subscription(&json!({ "kind": "scim", "url": URL })).is_err());
 }

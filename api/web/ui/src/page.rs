@@ -65,7 +65,8 @@ fn render_with_policy(status: StatusCode, template: &impl Template, policy: &'st
 /// §4.12).
 pub fn see_other(location: &str) -> Response {
     let mut response = StatusCode::SEE_OTHER.into_response();
-    match HeaderValue::from_str(location) {
+    // A location that repeats the query of the request may not be ASCII, which `from_str` requires.
+    match HeaderValue::from_bytes(location.as_bytes()) {
         Ok(location) => {
             response.headers_mut().insert(LOCATION, location);
             response
@@ -86,4 +87,16 @@ pub fn retry_after_seconds(delay: Duration) -> u64 {
 /// Sets the `Retry-After` header.
 pub fn set_retry_after(response: &mut Response, delay: Duration) {
     response.headers_mut().insert(RETRY_AFTER, HeaderValue::from(retry_after_seconds(delay)));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn redirect_keeps_a_query_that_is_not_percent_encoded() {
+        let response = see_other("/login?name=é");
+        assert_eq!(response.status(), StatusCode::SEE_OTHER);
+        assert_eq!(response.headers()[LOCATION].as_bytes(), "/login?name=é".as_bytes());
+    }
 }

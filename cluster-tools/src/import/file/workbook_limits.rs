@@ -112,15 +112,15 @@ impl OdsSheetCursor {
     }
 }
 
-/// Replaces each byte that is not ASCII, which changes neither tags nor sizes. The XML parser only reads UTF-8, but
-/// Excel stores some parts that are not imported, such as queries, in UTF-16.
+/// Replaces each byte that is not ASCII with `_`, which changes neither markup nor sizes. The XML parser only reads
+/// UTF-8, but Excel stores some parts that are not imported, such as queries, in UTF-16.
 struct AsciiReader<R>(R);
 
 impl<R: Read> Read for AsciiReader<R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let length = self.0.read(buffer)?;
         for byte in buffer.iter_mut().take(length).filter(|byte| !byte.is_ascii()) {
-            *byte = b'?';
+            *byte = b'_';
         }
         Ok(length)
     }
@@ -230,6 +230,13 @@ mod tests {
         assert_eq!(measure_xml(query.as_slice(), &mut WorkbookSize::default()), Ok(()));
         let sheet = [b"\xff\xfe", row(1_048_575, &cell(64, "a")).as_bytes()].concat();
         assert_eq!(measure_xml(sheet.as_slice(), &mut WorkbookSize::default()), Err(WorkbookError::TooManyCells));
+    }
+
+    #[test]
+    fn names_that_are_not_ascii_do_not_hide_content() {
+        assert_eq!(measure("<Überschrift>abc</Überschrift>"), Ok((0, 3)));
+        let sheet = format!("<é/>{}<?x?>", row(1_048_575, &cell(64, "a")));
+        assert_eq!(measure(&sheet), Err(WorkbookError::TooManyCells));
     }
 
     #[test]
