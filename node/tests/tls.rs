@@ -23,10 +23,11 @@ use woad::tls::{CertificateFiles, CertificateReloader, provider, server_config};
 
 /// Writes a new certificate for `localhost` and returns it.
 fn write_new_certificate(dir: &Path) -> CertificateDer<'static> {
-    let certified = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
-    fs::write(dir.join("key.pem"), certified.signing_key.serialize_pem()).unwrap();
-    fs::write(dir.join("cert.pem"), certified.cert.pem()).unwrap();
-    certified.cert.der().clone()
+    let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
+    let certificate = rcgen::CertificateParams::new(["localhost".to_owned()]).unwrap().self_signed(&key).unwrap();
+    fs::write(dir.join("key.pem"), key.serialize_pem()).unwrap();
+    fs::write(dir.join("cert.pem"), certificate.pem()).unwrap();
+    certificate.der().clone()
 }
 
 async fn start_server(reloader: &Arc<CertificateReloader>) -> SocketAddr {

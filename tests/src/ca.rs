@@ -36,7 +36,7 @@ impl TestCa {
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         // OpenSSL treats a certificate as self-signed if its issuer has the same name.
         params.distinguished_name.push(DnType::CommonName, name);
-        let key = KeyPair::generate()?;
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
         let pem = params.self_signed(&key)?.pem();
         Ok(Self { issuer: Issuer::new(params, key), pem })
     }
@@ -91,7 +91,7 @@ impl TestCa {
     /// # Errors
     /// When the crypto provider fails.
     pub fn acceptor(&self) -> Result<TlsAcceptor> {
-        let key = KeyPair::generate()?;
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
         let chain =
             vec![CertificateParams::new(["127.0.0.1".to_owned()])?.signed_by(&key, &self.issuer)?.der().clone()];
         let tls = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::aws_lc_rs::default_provider()));
@@ -107,7 +107,7 @@ impl TestCa {
     ) -> Result<()> {
         let mut params = CertificateParams::new(names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>())?;
         customize(&mut params);
-        let key = KeyPair::generate()?;
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
         let certificate = params.signed_by(&key, &self.issuer)?;
         fs::write(dir.join("server.pem"), certificate.pem())?;
         let path = dir.join("server.key");

@@ -48,7 +48,7 @@ impl PeerIdentity {
     /// # Errors
     /// When the crypto provider fails.
     pub fn self_signed(cluster: &str, node: u64) -> Result<Self> {
-        let key = rcgen::KeyPair::generate()?;
+        let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
         let mut params = rcgen::CertificateParams::default();
         let name = format!("woad://{cluster}/{node}");
         params.subject_alt_names = vec![rcgen::SanType::URI(name.as_str().try_into()?)];

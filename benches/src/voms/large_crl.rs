@@ -39,7 +39,7 @@ fn certificate_params(name: &str) -> anyhow::Result<CertificateParams> {
 
 impl TestCa {
     fn new() -> anyhow::Result<Self> {
-        let key = KeyPair::generate()?;
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
         let mut params = certificate_params("CA with a large CRL")?;
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
@@ -71,7 +71,7 @@ impl TestCa {
 
     /// Issues a user certificate, and returns it in PEM with a client that uses it.
     fn issue_user_certificate(&self) -> anyhow::Result<(String, VomsClient)> {
-        let key = KeyPair::generate()?;
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
         let mut params = certificate_params("Test User")?;
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];

@@ -64,7 +64,7 @@ impl DemoCa {
 
     /// Issues an HTTPS server certificate for one IP address.
     pub(super) fn issue_node_certificate(&self, address: Ipv4Addr) -> Result<CertificateWithKey, DemoError> {
-        let key = KeyPair::generate()?;
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
         let mut params = build_params("Woad demo node")?;
         params.subject_alt_names = vec![SanType::IpAddress(IpAddr::V4(address))];
         if address == Ipv4Addr::LOCALHOST {

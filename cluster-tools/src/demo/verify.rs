@@ -136,7 +136,7 @@ mod tests {
 
     impl TestIssuer {
         fn new() -> Self {
-            let key = KeyPair::generate().unwrap();
+            let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
             let point = key.der_bytes();
             let x = base64url(&point[1..33]);
             let y = base64url(&point[33..]);

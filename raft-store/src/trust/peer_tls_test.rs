@@ -85,7 +85,7 @@ fn client_presenting(
 
 /// Generates a self-signed certificate that claims to be `node` of cluster `cluster_number`.
 fn self_signed(cluster_number: u8, node: u64) -> (Vec<CertificateDer<'static>>, Vec<u8>) {
-    let key = rcgen::KeyPair::generate().unwrap();
+    let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
     let mut params = CertificateParams::default();
     let uri = PeerIdentity { cluster: testing::cluster(cluster_number), node: NodeId(node) }.to_string();
     params.subject_alt_names = vec![SanType::URI(uri.try_into().unwrap())];

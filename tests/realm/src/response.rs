@@ -56,7 +56,7 @@ pub async fn call(router: &Router, method: &str, path: &str, headers: &[(&str, &
         request = request.header(HOST, HOST_NAME);
     }
     for (name, value) in headers {
-        request = request.header(*name, *value);
+        request = request.header(*name, value.as_bytes());
     }
     send(router, request.body(Body::from(body.to_owned())).unwrap()).await
 }

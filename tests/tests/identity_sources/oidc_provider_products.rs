@@ -119,7 +119,7 @@ async fn github_has_no_id_token_and_identifies_users_by_number() -> Result<()> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn apple_and_private_key_jwt_providers_receive_a_signed_client_credential() -> Result<()> {
     let fixture = Fixture::new(1).await?;
-    let key = rcgen::KeyPair::generate()?;
+    let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
     let settings =
         json!({ "private_key": key.serialize_pem(), "key_id": "KEY", "team_id": "TEAM", "newcomers": "create" });
     let provider = MockProvider::start_as_source(&fixture, "apple", "apple", &settings).await?;

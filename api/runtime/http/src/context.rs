@@ -58,7 +58,7 @@ impl RequestContext {
     #[must_use]
     pub fn new(peer: Peer) -> Self {
         Self {
-            id: Uuid::now_v7().to_string().into(),
+            id: Arc::from(&*Uuid::now_v7().hyphenated().encode_lower(&mut Uuid::encode_buffer())),
             peer,
             forwarded_ip: None,
             cert_chain: ClientCertChain::default(),

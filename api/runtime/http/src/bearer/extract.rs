@@ -72,7 +72,7 @@ mod tests {
     fn extract(lines: &[&str], form: Option<&str>) -> Result<String, BearerError> {
         let mut headers = HeaderMap::new();
         for line in lines {
-            headers.append(AUTHORIZATION, HeaderValue::from_str(line).unwrap());
+            headers.append(AUTHORIZATION, HeaderValue::from_bytes(line.as_bytes()).unwrap());
         }
         let form = form.map(|text| Form::parse(text.as_bytes()).unwrap());
         extract_token(&headers, form.as_ref()).map(str::to_owned)

@@ -388,7 +388,7 @@ fn keys_are_accepted_in_pem_and_jwk_form() {
     let to_pem = |label: &str, der: &[u8]| {
         format!("-----BEGIN {label}-----\n{}\n-----END {label}-----\n", BASE64_STANDARD.encode(der))
     };
-    let pair = KeyPair::generate().unwrap();
+    let pair = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
     let certificate = CertificateParams::default().self_signed(&pair).unwrap();
     let public = to_pem("PUBLIC KEY", &pair.subject_public_key_info());
     for keys in [public.clone(), certificate.pem(), format!("{public}\n{}", certificate.pem()), key_set_json()] {

@@ -29,7 +29,7 @@ fn a_certificate_authenticates_only_by_the_registered_name() {
         SanType::IpAddress("192.0.2.7".parse().unwrap()),
         SanType::Rfc822Name("Fts@example.org".try_into().unwrap()),
     ];
-    let pair = KeyPair::generate().unwrap();
+    let pair = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
     let der = params.self_signed(&pair).unwrap().der().to_vec();
     let ca_issued = ClientCertificate::from_ca_issued(&der).unwrap();
     let fixture = TestRealm::with_keys(&json!({}));

@@ -310,7 +310,7 @@ fn forged_and_foreign_tokens_are_rejected() {
         (with_header(r#"{"kid":"es1","alg":"none"}"#), TokenVerificationError::Malformed),
         (with_header(r#"{"kid":"es1","alg":"NoNe"}"#), TokenVerificationError::Malformed),
         (with_header(r#"{"kid":"es1","alg":"ES256","jku":"http://127.0.0.1/"}"#), TokenVerificationError::Header),
-        (with_header(r#"{"kid":"es1","alg":"ES256","crit":["b64"],"b64":false}"#), TokenVerificationError::Malformed),
+        (with_header(r#"{"kid":"es1","alg":"ES256","crit":["b64"],"b64":false}"#), TokenVerificationError::Header),
         (with_header(r#"{"kid":"es1","alg":"ES256","crit":["b64"],"b64":true}"#), TokenVerificationError::Header),
         (with_header(r#"{"kid":"es1","alg":"ES256","typ":"logout+jwt"}"#), TokenVerificationError::Header),
     ] {
