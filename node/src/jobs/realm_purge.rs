@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use raft_store_core::{Freshness, Read as _, StoreError, StoreRequest, Tx, View};
+use raft_store_core::{Freshness, Read as _, StoreError, StoreRequest, View};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
 use woad_http::idempotency::IdempotencyRecords;
 use woad_identity::RealmId;
 use woad_identity::realms::realm::{self, RealmPurgeProgress};
-use woad_identity::realms::realm_data::RemovalCursor;
+use woad_identity::realms::realm_data::{DeleteRecordsFn, RemovalCursor, delete_records};
 
 use super::{Job, JobContext};
 
@@ -18,6 +18,9 @@ use super::{Job, JobContext};
 const MAX_STEPS_PER_ROUND: usize = 1000;
 /// The interval at which a node discards its counts of deleted realms. It must be well below [`realm::SETTLE_MS`].
 const DISCARD_INTERVAL: Duration = Duration::from_secs(10);
+/// The tables outside `woad-identity` that hold records of realms. A restore also clears them, because a stored response
+/// would describe a change that the restore undoes.
+pub(super) const OTHER_TABLES: &[DeleteRecordsFn] = &[delete_records::<IdempotencyRecords>];
 
 /// The job that purges deleted realms. Several realms take turns, one step each.
 #[derive(Default)]
@@ -54,8 +57,8 @@ impl Job for RealmPurgeJob {
 impl RealmPurgeJob {
     /// Runs one step, and returns whether the realm has another turn in this round.
     async fn take_turn(&mut self, ctx: &JobContext, id: &RealmId) -> bool {
-        let cursor = self.cursors.get(id).copied().unwrap_or_default();
-        match run_step(ctx, id, cursor).await {
+        let cursor = self.cursors.get(id).cloned().unwrap_or_default();
+        match run_step(ctx, id, &cursor).await {
             Ok(RealmPurgeProgress::More(next)) => {
                 ctx.record_success();
                 self.cursors.insert(id.clone(), next);
@@ -75,11 +78,9 @@ impl RealmPurgeJob {
     }
 }
 
-async fn run_step(ctx: &JobContext, id: &RealmId, cursor: RemovalCursor) -> Result<RealmPurgeProgress, StoreError> {
+async fn run_step(ctx: &JobContext, id: &RealmId, cursor: &RemovalCursor) -> Result<RealmPurgeProgress, StoreError> {
     let (request, caller) = (ctx.request(), ctx.caller());
-    let step = ctx.store().transact(&request, |tx| {
-        realm::purge_step(tx, id, cursor, |tx: &mut Tx<'_>| tx.delete_first::<IdempotencyRecords>(id), &caller)
-    });
+    let step = ctx.store().transact(&request, |tx| realm::purge_step(tx, id, cursor, OTHER_TABLES, &caller));
     Ok(step.await?.value)
 }
 
@@ -99,7 +100,7 @@ pub(super) async fn discard_buffered_counts(services: Services, stop: Cancellati
 #[cfg(test)]
 mod tests {
     use raft_store_core::memory::MemoryStore;
-    use raft_store_core::{Timestamp, TxDecision};
+    use raft_store_core::{Timestamp, Tx, TxDecision};
     use woad_http::idempotency::IdempotencyRecord;
     use woad_identity::Caller;
     use woad_identity::realms::realm::{Realm, Realms};

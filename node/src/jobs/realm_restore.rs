@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use raft_store_core::{StoreError, Tx};
-use woad_http::idempotency::IdempotencyRecords;
+use raft_store_core::StoreError;
 use woad_identity::RealmId;
 use woad_identity::realms::realm_data::RemovalCursor;
 use woad_identity::restore::single_realm::{self, RealmRestoreProgress};
 
+use super::realm_purge::OTHER_TABLES;
 use super::{Job, JobContext};
 
 /// The job that restores single realms. Several realms take turns, one step each.
@@ -26,7 +26,7 @@ impl Job for RealmRestoreJob {
             let Ok(due) = ctx.read(single_realm::list_due_restores).await else { return ctx.record_failure() };
             for realm in due {
                 let cursor = cursors.entry(realm.clone()).or_default();
-                match run_step(ctx, &realm, *cursor).await {
+                match run_step(ctx, &realm, cursor).await {
                     Ok(RealmRestoreProgress::More(next)) => {
                         ctx.record_success();
                         *cursor = next;
@@ -50,13 +50,10 @@ impl Job for RealmRestoreJob {
 async fn run_step(
     ctx: &JobContext,
     realm: &RealmId,
-    cursor: RemovalCursor,
+    cursor: &RemovalCursor,
 ) -> Result<RealmRestoreProgress, StoreError> {
     let (request, caller) = (ctx.request(), ctx.caller());
-    let step = ctx.store().transact(&request, |tx| {
-        // A stored response would describe a change that the restore undoes.
-        let delete_responses = |tx: &mut Tx<'_>| tx.delete_first::<IdempotencyRecords>(realm);
-        single_realm::run_restore_step(tx, realm, cursor, delete_responses, &caller)
-    });
+    let step =
+        ctx.store().transact(&request, |tx| single_realm::run_restore_step(tx, realm, cursor, OTHER_TABLES, &caller));
     Ok(step.await?.value)
 }

@@ -56,5 +56,5 @@ pub use table::{
     BlindWriteTable, DuplicateKeyError, Index, IndexSet, Marker, RecordSet, SetAccessPath, SetList, StoredRecord,
     Table, UniqueIndex,
 };
-pub use tx::{EvaluatedTx, Tx};
+pub use tx::{EvaluatedTx, RemovalPosition, Tx};
 pub use view::{SealedField, View, WrittenPage, WrittenSince};

@@ -254,6 +254,12 @@ impl MemoryStore {
         self.counters.pairs()
     }
 
+    /// From now on, [`pairs_read`](Self::pairs_read) also counts each removed key that a range read passes. `RocksDB`
+    /// visits the tombstones of such keys until they are compacted.
+    pub fn count_tombstones(&self) {
+        self.counters.keep_tombstones();
+    }
+
     /// Returns the size of the last applied transaction.
     #[must_use]
     pub fn last_entry_size(&self) -> EntrySize {
@@ -328,6 +334,7 @@ impl MemoryStore {
                 let batch = overlay.into_batch();
                 // While a snapshot is held, this write would copy the whole map.
                 drop(snapshot);
+                self.counters.record_tombstones(&batch);
                 replica.kv.write(batch).map_err(|_| StoreError::Stopped)?;
                 match applied.verdict {
                     ApplyVerdict::Committed => Ok(StoreResponse { value: (), revision: index, age: Duration::ZERO }),

@@ -9,6 +9,7 @@ mod reads;
 mod scan;
 
 pub use evaluated::EvaluatedTx;
+pub use partition::RemovalPosition;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};

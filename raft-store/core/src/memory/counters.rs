@@ -1,9 +1,12 @@
 //! Counts reads and writes, for tests that assert what a request costs.
 
+use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use parking_lot::Mutex;
+
 use crate::ids::{Revision, TableId};
-use crate::kv::{Keyspace, KvError, KvPair, ReadKv, RevisionIndex};
+use crate::kv::{Batch, Keyspace, KvError, KvPair, ReadKv, RevisionIndex, WriteOp};
 use crate::wire;
 
 /// Reads of the state by views and transactions, including reads of the last applied log position. Reads made while
@@ -40,9 +43,30 @@ pub(super) struct ReadCounters {
     keys: AtomicU64,
     ranges: AtomicU64,
     range_pairs: AtomicU64,
+    /// The removed keys of the state, if range reads are charged for them.
+    tombstones: Mutex<Option<BTreeSet<Vec<u8>>>>,
 }
 
 impl ReadCounters {
+    pub(super) fn keep_tombstones(&self) {
+        self.tombstones.lock().get_or_insert_default();
+    }
+
+    pub(super) fn record_tombstones(&self, batch: &Batch) {
+        let mut tombstones = self.tombstones.lock();
+        let Some(tombstones) = tombstones.as_mut() else { return };
+        for write in &batch.writes {
+            if let WriteOp::Set(Keyspace::State, key, None) = write {
+                tombstones.insert(key.clone());
+            }
+        }
+    }
+
+    fn count_tombstones(&self, from: &[u8], to: &[u8]) -> usize {
+        let tombstones = self.tombstones.lock();
+        tombstones.as_ref().map_or(0, |keys| keys.range(from.to_vec()..).take_while(|key| key.as_slice() < to).count())
+    }
+
     pub(super) fn reads(&self) -> ReadCounts {
         ReadCounts { keys: self.keys.load(Ordering::Relaxed), ranges: self.ranges.load(Ordering::Relaxed) }
     }
@@ -67,7 +91,9 @@ impl<K: ReadKv> ReadKv for CountingKv<'_, K> {
     fn range(&self, space: Keyspace, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<KvPair>, KvError> {
         self.counters.ranges.fetch_add(1, Ordering::Relaxed);
         let pairs = self.kv.range(space, from, to, limit)?;
-        self.counters.range_pairs.fetch_add(pairs.len() as u64, Ordering::Relaxed);
+        let end = pairs.last().filter(|_| pairs.len() == limit).map_or(to, |(key, _)| key);
+        let tombstones = if space == Keyspace::State { self.counters.count_tombstones(from, end) } else { 0 };
+        self.counters.range_pairs.fetch_add((pairs.len() + tombstones) as u64, Ordering::Relaxed);
         Ok(pairs)
     }
 

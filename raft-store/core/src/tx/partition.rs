@@ -21,6 +21,20 @@ const MUTATIONS_PER_STEP: usize = MAX_MUTATIONS / 4;
 /// Number of mutations with which one call prunes an audit chain.
 const PRUNES_PER_STEP: u64 = 4;
 
+/// The last key that a removal in steps has removed; initially none.
+///
+/// The storage engine keeps a tombstone for each removed key until it is compacted, and a range read visits them all.
+/// If each step read from the start of the range, the cost of the removal would be quadratic.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct RemovalPosition(Vec<u8>);
+
+impl RemovalPosition {
+    /// Returns the first key to read under `prefix`. A position outside the prefix has no effect.
+    fn resume_in(&self, prefix: &[u8]) -> Vec<u8> {
+        if self.0.starts_with(prefix) { [self.0.as_slice(), &[0]].concat() } else { prefix.to_vec() }
+    }
+}
+
 impl Tx<'_> {
     /// Returns the number of mutations so far, which must stay within [`MAX_MUTATIONS`].
     #[must_use]
@@ -29,15 +43,21 @@ impl Tx<'_> {
         keys + self.audit_mutations.len()
     }
 
-    /// Deletes the first records of `T` under a key prefix, whether or not they have expired. Returns their number,
-    /// which is zero only if there are none. It does not guard against records that are being added.
+    /// Deletes the next records of `T` under a key prefix, whether or not they have expired, and advances `position`.
+    /// Returns their number, which is zero only if none follows the position. It does not guard against records that
+    /// are being added.
     ///
     /// # Errors
     /// An [`AbortError`], to be passed on with `?`.
-    pub fn delete_first<T: Table>(&mut self, prefix: &impl Key) -> Result<usize, AbortError> {
+    pub fn delete_next<T: Table>(
+        &mut self,
+        prefix: &impl Key,
+        position: &mut RemovalPosition,
+    ) -> Result<usize, AbortError> {
         let mut deleted = 0;
-        for key in self.first_keys(&layout::row_key(T::ID, &prefix.to_bytes()))? {
+        for key in self.next_keys(&layout::row_key(T::ID, &prefix.to_bytes()), position)? {
             self.delete::<T>(&T::Key::from_bytes(layout::typed_part(&key))?)?;
+            position.0 = key;
             deleted += 1;
             if self.mutation_count() >= MUTATIONS_PER_STEP {
                 break;
@@ -46,27 +66,38 @@ impl Tx<'_> {
         Ok(deleted)
     }
 
-    /// Removes the first epochs of a set under a key prefix, and returns their number. The caller must have deleted the
-    /// records of these sets: a set without an epoch counts as empty.
+    /// Removes the next epochs of a set under a key prefix, advances `position`, and returns their number. A set
+    /// without an epoch counts as empty, so use this only on sets whose records are deleted or will never be read.
     ///
     /// # Errors
     /// An [`AbortError`], to be passed on with `?`.
-    pub fn forget_first_epochs(&mut self, set: SetId, prefix: &impl Key) -> Result<usize, AbortError> {
-        self.forget_first(&layout::epoch_key(set, &prefix.to_bytes()))
+    pub fn forget_next_epochs(
+        &mut self,
+        set: SetId,
+        prefix: &impl Key,
+        position: &mut RemovalPosition,
+    ) -> Result<usize, AbortError> {
+        self.forget_next(&layout::epoch_key(set, &prefix.to_bytes()), position)
     }
 
-    /// Removes the first markers under a key prefix, of any kind in `ids`, and returns their number. Use this only if
-    /// their subjects are permanently gone.
+    /// Removes the next markers under a key prefix, of any kind in `ids`, advances `position`, and returns their
+    /// number. Use this only if their subjects are permanently gone.
     ///
     /// # Errors
     /// An [`AbortError`], to be passed on with `?`.
-    pub fn forget_first_markers(&mut self, ids: RangeInclusive<u16>, prefix: &impl Key) -> Result<usize, AbortError> {
+    pub fn forget_next_markers(
+        &mut self,
+        ids: RangeInclusive<u16>,
+        prefix: &impl Key,
+        position: &mut RemovalPosition,
+    ) -> Result<usize, AbortError> {
         let end = [KeyKind::Expiry as u8];
-        let mut from = layout::marker_key(MarkerId(*ids.start()), &[]);
+        let mut from =
+            layout::marker_key(MarkerId(*ids.start()), &[]).max(position.resume_in(&[KeyKind::Marker as u8]));
         while let Some((key, _)) = self.view.kv.range(Keyspace::State, &from, &end, 1)?.first()
             && let Some(id) = layout::parse_id(key).filter(|id| ids.contains(id)).map(MarkerId)
         {
-            let forgotten = self.forget_first(&layout::marker_key(id, &prefix.to_bytes()))?;
+            let forgotten = self.forget_next(&layout::marker_key(id, &prefix.to_bytes()), position)?;
             if forgotten > 0 {
                 return Ok(forgotten);
             }
@@ -98,16 +129,20 @@ impl Tx<'_> {
         Ok(true)
     }
 
-    fn first_keys(&self, prefix: &[u8]) -> Result<Vec<Vec<u8>>, AbortError> {
-        let pairs = self.view.kv.range(Keyspace::State, prefix, &prefix_end(prefix), KEYS_PER_STEP)?;
+    fn next_keys(&self, prefix: &[u8], position: &RemovalPosition) -> Result<Vec<Vec<u8>>, AbortError> {
+        let from = position.resume_in(prefix);
+        let pairs = self.view.kv.range(Keyspace::State, &from, &prefix_end(prefix), KEYS_PER_STEP)?;
         Ok(pairs.into_iter().map(|(key, _)| key).collect())
     }
 
-    fn forget_first(&mut self, prefix: &[u8]) -> Result<usize, AbortError> {
+    fn forget_next(&mut self, prefix: &[u8], position: &mut RemovalPosition) -> Result<usize, AbortError> {
         if self.level() < ClusterLevel::RELEASE_0_3 {
             return Err(AbortCause::LevelTooLow("removing epochs and markers").into());
         }
-        let keys = self.first_keys(prefix)?;
+        let keys = self.next_keys(prefix, position)?;
+        if let Some(last) = keys.last() {
+            position.0.clone_from(last);
+        }
         let count = keys.len();
         self.forgotten_keys.extend(keys);
         Ok(count)

@@ -60,7 +60,10 @@ impl World {
             while self.commit(|tx, _| user::purge_step(tx, &realm, id))? == PurgeProgress::More {}
         }
         for id in self.read(|view| group::list_being_removed(view, &realm)) {
-            while self.commit(|tx, _| group::purge_step(tx, &realm, id))? == PurgeProgress::More {}
+            let mut cursor = Some(group::GroupPurgeCursor::default());
+            while let Some(position) = cursor {
+                cursor = self.commit(|tx, _| group::purge_step(tx, &realm, id, position))?;
+            }
         }
         let mut cursor = Some(SweepCursor::default());
         while let Some(position) = cursor {

@@ -90,7 +90,7 @@ impl World {
         }
         let mut progress = RealmRestoreProgress::More(RemovalCursor::default());
         while let RealmRestoreProgress::More(cursor) = progress {
-            progress = self.store.run(|tx| single_realm::run_restore_step(tx, &realm, cursor, |_| Ok(0), &caller))?;
+            progress = self.store.run(|tx| single_realm::run_restore_step(tx, &realm, &cursor, &[], &caller))?;
         }
         assert_eq!(progress, RealmRestoreProgress::Done);
         self.journal.has_changed = true;

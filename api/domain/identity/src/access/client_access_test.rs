@@ -9,7 +9,6 @@ use crate::testing::{id, root, vo};
 use crate::tokens::token::IssueTokenError;
 use crate::tokens::token::testing::{TokenFixture, gid, scope_list, uid};
 use crate::users::group::{self, Memberships};
-use crate::users::user::PurgeProgress;
 
 /// Updates a client. The error is the name of the invalid field.
 fn update(fixture: &TokenFixture, client: &str, fields: Value) -> Result<(), &'static str> {
@@ -67,7 +66,10 @@ fn group_that_hundreds_of_clients_list_is_deleted_immediately_and_unlisted_in_st
     assert_eq!(update(&fixture, "wiki520", json!({"restrict_access": false})), Ok(()));
     let last = load("wiki519");
     assert_eq!(fixture.store.with_view(|view| client::access_group_names(view, &vo(), &last)).unwrap(), ["cms"]);
-    while fixture.store.run(|tx| group::purge_step(tx, &vo(), gid(2))).unwrap() == PurgeProgress::More {}
+    let mut cursor = Some(group::GroupPurgeCursor::default());
+    while let Some(position) = cursor {
+        cursor = fixture.store.run(|tx| group::purge_step(tx, &vo(), gid(2), position)).unwrap();
+    }
     for name in &clients {
         assert_eq!(load(name).access_groups, [gid(1).to_string()], "{name}");
     }

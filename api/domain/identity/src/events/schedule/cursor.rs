@@ -24,6 +24,9 @@ pub struct ScheduleCursor {
     /// The last audit event that is in the schedule; `None` before the first step.
     position: Option<u64>,
     scan: HolderScan,
+    /// The time and holder of the last written event, while more may be due. The next step continues there, so that it
+    /// does not read the tombstones of the earlier steps.
+    last_written: Option<(u64, RoleHolder)>,
 }
 
 /// The pass over all users and groups, with the last one that it has read.
@@ -125,23 +128,35 @@ fn reschedule(tx: &mut Tx<'_>, realm: &RealmId, holders: BTreeSet<RoleHolder>) -
     Ok(true)
 }
 
-fn list_due(view: &View<'_>, realm: &RealmId, limit: usize) -> Result<Vec<StoredRecord<ScheduledEvents>>, AbortError> {
-    let mut first = view.page_index::<ScheduledEventsByTime>(realm, None, limit)?;
-    first.retain(|event| event.row.due_ms <= view.now().0);
-    Ok(first)
-}
-
-fn record_due_events(tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> Result<(), AbortError> {
-    for event in list_due(tx.unguarded(), realm, BATCH_SIZE)? {
-        tx.delete::<ScheduledEvents>(&event.key)?;
-        if events::has_happened(tx, &event)? {
-            events::record_transition(tx, &WriteAccess::from_verified_secret(realm, caller), &event)?;
-        }
-    }
-    Ok(())
-}
-
 impl ScheduleCursor {
+    fn list_due(
+        &self,
+        view: &View<'_>,
+        realm: &RealmId,
+        limit: usize,
+    ) -> Result<Vec<StoredRecord<ScheduledEvents>>, AbortError> {
+        // `AccountEnd` is the first of a holder's transitions, so none of the others is skipped.
+        let last_keys = self
+            .last_written
+            .map(|(due_ms, holder)| ((realm.clone(), due_ms), (realm.clone(), holder, Transition::AccountEnd)));
+        let after = last_keys.as_ref().map(|(index_key, record_key)| (index_key, record_key));
+        let mut first = view.page_index::<ScheduledEventsByTime>(realm, after, limit)?;
+        first.retain(|event| event.row.due_ms <= view.now().0);
+        Ok(first)
+    }
+
+    fn record_due_events(&mut self, tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> Result<(), AbortError> {
+        let due = self.list_due(tx.unguarded(), realm, BATCH_SIZE)?;
+        self.last_written = due.last().filter(|_| due.len() == BATCH_SIZE).map(|last| (last.row.due_ms, last.key.1));
+        for event in due {
+            tx.delete::<ScheduledEvents>(&event.key)?;
+            if events::has_happened(tx, &event)? {
+                events::record_transition(tx, &WriteAccess::from_verified_secret(realm, caller), &event)?;
+            }
+        }
+        Ok(())
+    }
+
     /// Whether a step has anything to do. Only a realm with event subscriptions has its users and groups read.
     ///
     /// # Errors
@@ -153,7 +168,8 @@ impl ScheduleCursor {
         let is_behind =
             self.scan != HolderScan::Complete || self.position != Some(view.audit_head(realm.as_str())?.count);
         Ok((is_behind && view.count_bound::<SubscriptionsOfRealm>(realm)? != 0)
-            || !list_due(view, realm, 1)?.is_empty())
+            || self.last_written.is_some()
+            || !self.list_due(view, realm, 1)?.is_empty())
     }
 
     /// Returns the next users and groups whose times may have changed, and the cursor after them.
@@ -188,12 +204,12 @@ impl ScheduleCursor {
         Ok((self, holders))
     }
 
-    /// Like [`Self::step`], but without a transaction. Returns `None` if the step has something to write.
+    /// Like [`Self::step`], but without a transaction. Returns `None` if the step may have something to write.
     ///
     /// # Errors
     /// When storage fails.
     pub fn step_without_writing(self, view: &View<'_>, realm: &RealmId) -> Result<Option<Self>, AbortError> {
-        if !list_due(view, realm, 1)?.is_empty() {
+        if self.last_written.is_some() || !self.list_due(view, realm, 1)?.is_empty() {
             return Ok(None);
         }
         let (advanced, holders) = self.advance(view, realm)?;
@@ -209,8 +225,8 @@ impl ScheduleCursor {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn step(self, tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> Result<TxDecision<Self>, AbortError> {
-        record_due_events(tx, realm, caller)?;
+    pub fn step(mut self, tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> Result<TxDecision<Self>, AbortError> {
+        self.record_due_events(tx, realm, caller)?;
         if tx.has_written() {
             return Ok(TxDecision::Commit(self));
         }
@@ -240,6 +256,35 @@ mod tests {
                 return visited;
             }
         }
+    }
+
+    #[test]
+    fn backlog_is_written_at_a_constant_cost_per_step_and_nothing_is_skipped() {
+        let fixture = TestRealm::new();
+        let schedule = |number: u128, transition: Transition| {
+            let key = (vo(), RoleHolder::User(UserId(number.to_be_bytes())), transition);
+            let event = ScheduledEvent { due_ms: 1, created_revision: 0 };
+            fixture.commit(|tx| tx.put::<ScheduledEvents>(key.clone(), event).unwrap().unwrap());
+        };
+        // Each batch but the last ends between the transitions of one user.
+        for number in 1..=100 {
+            schedule(number, Transition::AccountEnd);
+            schedule(number, Transition::MembershipEnd(GroupId([1; 16])));
+            schedule(number, Transition::UpstreamLoginEnd);
+        }
+        fixture.store.count_tombstones();
+        let mut cursor = ScheduleCursor::default();
+        let mut costs = Vec::new();
+        while fixture.store.with_view(|view| cursor.has_work(view, &vo())).unwrap() {
+            let before = fixture.store.pairs_read();
+            cursor = fixture.store.run(|tx| cursor.step(tx, &vo(), &root())).unwrap();
+            costs.push(fixture.store.pairs_read() - before);
+            if costs.len() == 1 {
+                schedule(0, Transition::AccountEnd);
+            }
+        }
+        assert!(costs[2] < costs[0] + 10, "{costs:?}");
+        assert_eq!(fixture.store.with_view(|view| view.count(ScheduledEvents::ID)).unwrap(), 0);
     }
 
     #[test]

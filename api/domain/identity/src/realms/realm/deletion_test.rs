@@ -8,12 +8,13 @@ use crate::access::{self, Caller, Permission};
 use crate::authentication::factor::testing::{enrol_app, enrol_passkey};
 use crate::authentication::session::testing::{create_user, set_active};
 use crate::clients::client::ClientPatch;
-use crate::ids::UserId;
+use crate::ids::{GroupId, UserId};
 use crate::protocols::oauth::authorize::testing::{ANNA, BEN, FlowFixture};
 use crate::realms::realm_data::RemovalCursor;
 use crate::testing::{TestRealm, key_pair, new_realm, root, vo};
 use crate::text;
-use crate::users::user::{self, NewUser, Provenance, UserPatch};
+use crate::users::group::{Membership, Memberships};
+use crate::users::user::{self, NewUser, Provenance, UserNotBefore, UserPatch};
 
 const MAX_STEPS: usize = 1000;
 
@@ -68,16 +69,14 @@ fn session_has_no_permissions_while_its_realm_is_deleted() {
 #[test]
 fn purge_begins_when_the_period_ends_and_prevents_recovery() {
     let fixture = TestRealm::new();
-    let cursor = RemovalCursor::default();
+    let cursor = &RemovalCursor::default();
     assert_eq!(run_purge_step(&fixture, cursor), RealmPurgeProgress::NotDue);
     delete_realm(&fixture, 10);
     fixture.advance_seconds(9);
     assert_eq!(run_purge_step(&fixture, cursor), RealmPurgeProgress::NotDue);
     fixture.advance_seconds(1);
-    assert!(
-        fixture.has_conflict(|tx| recover(tx, &vo(), &root()), |tx| purge_step(tx, &vo(), cursor, |_| Ok(0), &root()))
-    );
-    assert_eq!(run_purge_step(&fixture, cursor), RealmPurgeProgress::More(cursor));
+    assert!(fixture.has_conflict(|tx| recover(tx, &vo(), &root()), |tx| purge_step(tx, &vo(), cursor, &[], &root())));
+    assert_eq!(run_purge_step(&fixture, cursor), RealmPurgeProgress::More(cursor.clone()));
     assert_eq!(fixture.transact(|tx| recover(tx, &vo(), &root())), Err(RealmDeletionError::Purging(vo())));
     assert_eq!(run_purge_step(&fixture, cursor), RealmPurgeProgress::NotDue, "requests may still be in progress");
 }
@@ -131,6 +130,46 @@ fn purge_leaves_only_the_cluster_events_and_does_not_touch_another_realm() {
     assert_eq!(names, ["realm.delete", "realm.purge", "realm.purged"]);
     assert_eq!(events[1]["changes"]["head"], text::hex(head.digest));
     assert_eq!(events[1]["changes"]["events"], head.count);
+}
+
+#[test]
+fn purge_cost_is_proportional_to_the_size_of_the_realm() {
+    let measure = |user_count: u128| {
+        let fixture = TestRealm::new();
+        for id in (0..user_count).map(|number| UserId(number.to_be_bytes())) {
+            fixture.commit(|tx| {
+                tx.put::<Memberships>((vo(), id, GroupId([1; 16])), Membership::default()).unwrap().unwrap();
+                tx.touch::<UserNotBefore>(&(vo(), id));
+            });
+        }
+        delete_realm(&fixture, 60);
+        fixture.store.count_tombstones();
+        let before = fixture.store.pairs_read();
+        assert!(purge_realm(&fixture, MAX_STEPS));
+        fixture.store.pairs_read() - before
+    };
+    let (small, large) = (measure(512), measure(2048));
+    assert!(large < 5 * small, "{small} reads for the small realm, {large} for four times its size");
+}
+
+#[test]
+fn purge_removes_records_before_its_cursor() {
+    let fixture = populate_two_realms();
+    delete_realm(&fixture, 60);
+    assert!(!purge_realm(&fixture, 0));
+    let late_key = (vo(), ANNA, GroupId([1; 16]));
+    let mut cursor = RemovalCursor::default();
+    let mut is_written = false;
+    while let RealmPurgeProgress::More(next) = run_purge_step(&fixture, &cursor) {
+        cursor = next;
+        // The audit chain is the last part of the pass.
+        if !is_written && fixture.store.with_view(|view| view.audit_head("vo")).unwrap().count == 0 {
+            fixture.commit(|tx| tx.put::<Memberships>(late_key.clone(), Membership::default()).unwrap().unwrap());
+            is_written = true;
+        }
+    }
+    assert!(is_written);
+    assert!(fixture.store.kv().dump().iter().all(|(_, key, _)| !contains(key, &ANNA.0)));
 }
 
 #[test]

@@ -8,7 +8,7 @@ use super::record::{RealmDeletion, RealmSettings, Realms};
 use crate::access::Caller;
 use crate::events::event;
 use crate::ids::RealmId;
-use crate::realms::realm_data::{self, RemovalCursor};
+use crate::realms::realm_data::{self, DeleteRecordsFn, RealmDataPart, RemovalCursor};
 use crate::{TxResult, fail, tables, text};
 
 /// The time after a deletion during which nothing is removed. Requests that were in progress end within it, and every
@@ -41,7 +41,7 @@ impl RealmDeletion {
 }
 
 /// The result of one step of a purge.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RealmPurgeProgress {
     /// Nothing was written: the realm is not deleted, no longer exists, or its next step is not due.
     NotDue,
@@ -84,16 +84,16 @@ fn mark_purging(
     put_deletion(tx, stored, Some(RealmDeletion { purge_ms, is_purging: true, ..deletion }))
 }
 
-/// Runs the next step of a realm's purge, if one is due. `delete_other_records` deletes a batch of the realm's records
-/// in the tables of other crates, and returns their number.
+/// Runs the next step of a realm's purge, if one is due. `other_tables` are the tables of other crates that hold
+/// records of realms.
 ///
 /// # Errors
 /// When the caller is not an operator, or storage fails.
 pub fn purge_step(
     tx: &mut Tx<'_>,
     id: &RealmId,
-    cursor: RemovalCursor,
-    delete_other_records: impl FnOnce(&mut Tx<'_>) -> Result<usize, AbortError>,
+    cursor: &RemovalCursor,
+    other_tables: &[DeleteRecordsFn],
     caller: &Caller,
 ) -> Result<TxDecision<RealmPurgeProgress>, AbortError> {
     caller.require_operator()?;
@@ -105,13 +105,10 @@ pub fn purge_step(
     };
     if !deletion.is_purging {
         mark_purging(tx, stored, deletion, caller)?;
-        return Ok(TxDecision::Commit(RealmPurgeProgress::More(cursor)));
+        return Ok(TxDecision::Commit(RealmPurgeProgress::More(RemovalCursor::default())));
     }
-    if let Some(next) = realm_data::remove_next(tx, id, cursor)? {
+    if let Some(next) = realm_data::remove_next(tx, id, &RealmDataPart::all(other_tables), cursor)? {
         return Ok(TxDecision::Commit(RealmPurgeProgress::More(next)));
-    }
-    if delete_other_records(tx)? > 0 {
-        return Ok(TxDecision::Commit(RealmPurgeProgress::More(cursor)));
     }
     tx.delete::<Realms>(id)?;
     tx.forget_set::<RealmSettings>(id)?;

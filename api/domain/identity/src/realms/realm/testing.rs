@@ -10,8 +10,8 @@ pub(crate) fn delete_realm(fixture: &TestRealm, keep_seconds: u64) {
 }
 
 /// Runs one step of the realm's purge.
-pub(crate) fn run_purge_step(fixture: &TestRealm, cursor: RemovalCursor) -> RealmPurgeProgress {
-    fixture.store.run(|tx| purge_step(tx, &vo(), cursor, |_| Ok(0), &root())).unwrap()
+pub(crate) fn run_purge_step(fixture: &TestRealm, cursor: &RemovalCursor) -> RealmPurgeProgress {
+    fixture.store.run(|tx| purge_step(tx, &vo(), cursor, &[], &root())).unwrap()
 }
 
 /// Begins the purge of the deleted realm, and runs at most `max_steps` steps. Returns whether the realm is gone.
@@ -20,7 +20,7 @@ pub(crate) fn purge_realm(fixture: &TestRealm, max_steps: usize) -> bool {
     fixture.advance_seconds(SETTLE_MS / 1000);
     let mut cursor = RemovalCursor::default();
     for _ in 0..max_steps {
-        match run_purge_step(fixture, cursor) {
+        match run_purge_step(fixture, &cursor) {
             RealmPurgeProgress::More(next) => cursor = next,
             RealmPurgeProgress::Done => return true,
             RealmPurgeProgress::NotDue => panic!("the purge has begun, so a step must be due"),

@@ -4,7 +4,8 @@ use prost::Message as _;
 use raft_store_core::audit::{ChainBase, ChainHead, StoredEvent};
 use raft_store_core::limits::MAX_MUTATIONS;
 use raft_store_core::{
-    AbortError, AuditChain, EncodedEvent, MarkerId, Read as _, Revision, SealedValue, Timestamp, Tx, TxDecision, View,
+    AbortError, AuditChain, EncodedEvent, MarkerId, Read as _, RemovalPosition, Revision, SealedValue, Timestamp, Tx,
+    TxDecision, View,
 };
 use serde_json::Value;
 
@@ -18,7 +19,7 @@ use crate::events::audit::{self, CheckpointAction, CheckpointTask};
 use crate::events::event;
 use crate::ids::RealmId;
 use crate::realms::realm::{self, Realms, RestoreMark, RestoreStage, SETTLE_MS};
-use crate::realms::realm_data::{self, RemovalCursor};
+use crate::realms::realm_data::{self, DeleteRecordsFn, RealmDataPart, RemovalCursor};
 use crate::restore::is_pre_restore;
 use crate::tables::LIFECYCLES;
 use crate::tokens::token;
@@ -28,7 +29,7 @@ use crate::tokens::token;
 const STEP_SIZE: usize = MAX_MUTATIONS / 4;
 
 /// The result of one step of a realm's restore.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RealmRestoreProgress {
     /// No step is due, or the import is blocked.
     NotDue,
@@ -57,23 +58,23 @@ pub fn list_due_restores(view: &View<'_>) -> Result<Vec<RealmId>, AbortError> {
     Ok(restores.filter(|stored| is_step_due(&stored.row, view.now())).map(|stored| stored.key).collect())
 }
 
-/// Runs the next step of a realm's restore, if one is due. `delete_other_records` deletes a batch of the realm's records
-/// in the tables of other crates, and returns their number.
+/// Runs the next step of a realm's restore, if one is due. `other_tables` are the tables of other crates whose
+/// records the restore removes.
 ///
 /// # Errors
 /// When the caller is not an operator, or storage fails.
 pub fn run_restore_step(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    cursor: RemovalCursor,
-    delete_other_records: impl FnOnce(&mut Tx<'_>) -> Result<usize, AbortError>,
+    cursor: &RemovalCursor,
+    other_tables: &[DeleteRecordsFn],
     caller: &Caller,
 ) -> Result<TxDecision<RealmRestoreProgress>, AbortError> {
     // This read orders the steps, also those of a deposed leader.
     let Some(mut row) = record::get_restore(tx, realm, caller)?.filter(|row| is_step_due(row, tx.now())) else {
         return Ok(TxDecision::NoWrite(RealmRestoreProgress::NotDue));
     };
-    let mut progress = RealmRestoreProgress::More(cursor);
+    let mut progress = RealmRestoreProgress::More(RemovalCursor::default());
     match row.phase() {
         RealmRestorePhase::Uploading => {
             let _ = cancel_restore(tx, realm, None, caller)?;
@@ -83,12 +84,11 @@ pub fn run_restore_step(
             let is_replaced = |number: usize| {
                 LIFECYCLES.get(number).is_some_and(|table| table.transfer().placement().removes_old_records())
             };
-            if let Some(next) = realm_data::remove_next_records(tx, realm, cursor, is_replaced)? {
-                progress = RealmRestoreProgress::More(next);
-            } else if delete_other_records(tx)? == 0
-                && (row.replaces_realm || !tx.remove_audit_chain_step(&AuditChain::Realm(realm.to_string()))?)
-            {
-                row.set_phase(RealmRestorePhase::Importing);
+            let audit_chain = (!row.replaces_realm).then_some(RealmDataPart::AuditChain);
+            let parts: Vec<_> = RealmDataPart::records(is_replaced, other_tables).chain(audit_chain).collect();
+            match realm_data::remove_next(tx, realm, &parts, cursor)? {
+                Some(next) => progress = RealmRestoreProgress::More(next),
+                None => row.set_phase(RealmRestorePhase::Importing),
             }
         }
         RealmRestorePhase::Importing if row.imported_batches < row.batches => {
@@ -98,8 +98,8 @@ pub fn run_restore_step(
                 return Ok(TxDecision::NoWrite(RealmRestoreProgress::NotDue));
             }
         }
-        // The batches of a cancelled upload, or of one that this restore has replaced.
-        _ if tx.delete_first::<StagedBatches>(realm)? > 0 => {}
+        // The batches of a cancelled upload, or of one that this restore has replaced. They take only a few steps.
+        _ if tx.delete_next::<StagedBatches>(realm, &mut RemovalPosition::default())? > 0 => {}
         RealmRestorePhase::Importing => {
             complete(tx, realm, &row, caller)?;
             row = RealmRestore { phase: RealmRestorePhase::Completed.into(), ended_ms: tx.now().0, ..row };
@@ -187,4 +187,39 @@ fn complete(tx: &mut Tx<'_>, id: &RealmId, row: &RealmRestore, caller: &Caller) 
         realm::delete_with_fresh_period(tx, id, caller)?;
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::testing::commit_in_place;
+    use super::*;
+    use crate::ids::{GroupId, UserId};
+    use crate::restore::testing::fork_restore_point;
+    use crate::testing::{TestRealm, root, vo};
+    use crate::users::group::{Membership, Memberships};
+
+    #[test]
+    fn cost_of_removing_the_old_records_is_proportional_to_their_number() {
+        let measure = |record_count: u128, keeps_cursor: bool| {
+            let cluster = TestRealm::new();
+            let point = fork_restore_point(&cluster);
+            for number in 0..record_count {
+                let key = (vo(), UserId(number.to_be_bytes()), GroupId([1; 16]));
+                cluster.commit(|tx| tx.put::<Memberships>(key.clone(), Membership::default()).unwrap().unwrap());
+            }
+            commit_in_place(&point, &cluster, None);
+            cluster.store.count_tombstones();
+            let before = cluster.store.pairs_read();
+            let mut progress = RealmRestoreProgress::More(RemovalCursor::default());
+            while let RealmRestoreProgress::More(cursor) = progress {
+                let cursor = if keeps_cursor { cursor } else { RemovalCursor::default() };
+                progress = cluster.store.run(|tx| run_restore_step(tx, &vo(), &cursor, &[], &root())).unwrap();
+            }
+            assert_eq!(progress, RealmRestoreProgress::Done);
+            cluster.store.pairs_read() - before
+        };
+        let (small, large) = (measure(512, true), measure(2048, true));
+        assert!(large < 5 * small, "{small} reads for the small realm, {large} for four times its size");
+        assert!(measure(2048, false) > 2 * large, "without the cursor, the steps read each other's tombstones");
+    }
 }

@@ -78,8 +78,7 @@ pub(super) fn upload_and_commit(
 /// Runs at most `limit` of the steps that are due, each as a new leader would. Returns whether the restore completed.
 pub(super) fn run_steps(cluster: &TestRealm, limit: usize) -> bool {
     for _ in 0..limit {
-        match cluster.store.run(|tx| run_restore_step(tx, &vo(), RemovalCursor::default(), |_| Ok(0), &root())).unwrap()
-        {
+        match cluster.store.run(|tx| run_restore_step(tx, &vo(), &RemovalCursor::default(), &[], &root())).unwrap() {
             RealmRestoreProgress::More(_) => {}
             progress => return progress == RealmRestoreProgress::Done,
         }

@@ -4,12 +4,12 @@ use raft_store_core::{AbortError, Read, Table, TableId, Tx, TxDecision, View};
 
 use super::delete::{DeleteGroupError, remove};
 use super::lookup::get;
-use super::record::{MembersOfGroup, Memberships, Subgroups};
+use super::record::{MembersByGroup, MembersOfGroup, Memberships, Subgroups};
 use crate::access::{self, Caller, Permission, PrivilegeHolder};
-use crate::ids::{GroupId, RealmId};
+use crate::ids::{GroupId, RealmId, UserId};
 use crate::references::cascade::remove_access_group;
 use crate::users::user::PurgeProgress;
-use crate::{TxResult, fail, tables};
+use crate::{RecordKey as _, TxResult, fail, tables};
 
 /// The number of memberships that one step removes. Each takes four of the 1024 mutations that a transaction may hold.
 const BATCH_SIZE: usize = 100;
@@ -63,29 +63,53 @@ pub fn delete_with_members(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Removes a batch of a deleted group's membership rows, and of its entries in clients' access groups. It is safe to
-/// run twice, or on two nodes.
+/// The position of a group's purge. It keeps a step from reading the tombstones of the memberships that earlier steps
+/// removed. It only saves reads: a purge may start again at any time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct GroupPurgeCursor {
+    last_member: Option<UserId>,
+    /// Whether an earlier step found no more clients that list the group.
+    are_clients_done: bool,
+}
+
+/// Removes a batch of a deleted group's membership rows, and of its entries in clients' access groups. Returns the
+/// cursor for the next step, or `None` if nothing is left. It is safe to run twice, or on two nodes.
 ///
 /// # Errors
 /// When storage fails.
-pub fn purge_step(tx: &mut Tx<'_>, realm: &RealmId, id: GroupId) -> Result<TxDecision<PurgeProgress>, AbortError> {
+pub fn purge_step(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    id: GroupId,
+    cursor: GroupPurgeCursor,
+) -> Result<TxDecision<Option<GroupPurgeCursor>>, AbortError> {
     let key = (realm.clone(), id);
     if tx.get::<DeletedGroups>(&key)?.is_none() {
-        return Ok(TxDecision::NoWrite(PurgeProgress::Done));
+        return Ok(TxDecision::NoWrite(None));
     }
-    let remaining = tx.first::<MembersOfGroup>(&key, BATCH_SIZE + 1)?;
+    let last_keys = cursor.last_member.map(|user| ((realm.clone(), id, user), (realm.clone(), user, id)));
+    let after = last_keys.as_ref().map(|(index_key, record_key)| (index_key, record_key));
+    let mut remaining = tx.unguarded().page_index::<MembersByGroup>(&key, after, BATCH_SIZE + 1)?;
+    // Only guarded reads of both whole sets can show that this step is the last.
+    let may_be_last = remaining.len() <= BATCH_SIZE;
+    let has_more_clients = (may_be_last || !cursor.are_clients_done)
+        && remove_access_group(tx, realm, id, &Caller::job("group_deletion"))? == PurgeProgress::More;
+    if may_be_last && !has_more_clients {
+        remaining = tx.first::<MembersOfGroup>(&key, BATCH_SIZE + 1)?;
+    }
+    let mut next = GroupPurgeCursor { are_clients_done: !has_more_clients, ..cursor };
     for stored in remaining.iter().take(BATCH_SIZE) {
         tx.delete::<Memberships>(&stored.key)?;
+        next.last_member = Some(stored.user_id());
     }
-    let clients = remove_access_group(tx, realm, id, &Caller::job("group_deletion"))?;
-    if remaining.len() > BATCH_SIZE || clients == PurgeProgress::More {
-        return Ok(TxDecision::Commit(PurgeProgress::More));
+    if remaining.len() > BATCH_SIZE || has_more_clients {
+        return Ok(TxDecision::Commit(Some(next)));
     }
     tx.delete::<DeletedGroups>(&key)?;
-    Ok(TxDecision::Commit(PurgeProgress::Done))
+    Ok(TxDecision::Commit(None))
 }
 
-/// Lists the deleted groups of a realm that are not yet fully purged.
+/// Lists the deleted groups of a realm that are not yet fully purged, ordered by ID.
 ///
 /// # Errors
 /// When storage fails.
@@ -95,9 +119,10 @@ pub fn list_being_removed(view: &View<'_>, realm: &RealmId) -> Result<Vec<GroupI
 
 #[cfg(test)]
 mod tests {
-    use super::super::{MAX_MANAGERS, NewGroup, add_manager, add_member, create, effective_groups, list_memberships};
+    use super::super::{
+        MAX_MANAGERS, Membership, NewGroup, add_manager, add_member, create, effective_groups, list_memberships,
+    };
     use super::*;
-    use crate::ids::UserId;
     use crate::testing::{TestRealm, root, vo};
     use crate::users::user::{self, NewUser, Provenance, UserPatch};
 
@@ -108,24 +133,54 @@ mod tests {
         fixture.transact(|tx| create(tx, &vo(), &new, &root())).map(drop)
     }
 
+    fn create_group_with_members(member_count: u128) -> TestRealm {
+        let fixture = TestRealm::new();
+        create_group(&fixture, GROUP).unwrap();
+        for number in 0..member_count {
+            let key = (vo(), UserId(number.to_be_bytes()), GROUP);
+            fixture.commit(|tx| tx.put::<Memberships>(key.clone(), Membership::default()).unwrap().unwrap());
+        }
+        fixture
+    }
+
+    fn run_step(fixture: &TestRealm, cursor: GroupPurgeCursor) -> Option<GroupPurgeCursor> {
+        fixture.store.run(|tx| purge_step(tx, &vo(), GROUP, cursor)).unwrap()
+    }
+
     #[test]
     fn deleting_a_group_and_each_purge_step_cost_the_same_for_any_number_of_members() {
         let measure = |member_count: u128| {
-            let fixture = TestRealm::new();
-            create_group(&fixture, GROUP).unwrap();
-            for number in 0..member_count {
-                let key = (vo(), UserId(number.to_be_bytes()), GROUP);
-                let row = super::super::Membership::default();
-                let put =
-                    fixture.store.run(|tx| tx.put::<Memberships>(key.clone(), row.clone()).map(TxDecision::Commit));
-                put.unwrap().unwrap();
-            }
+            let fixture = create_group_with_members(member_count);
             let before = fixture.store.pairs_read();
             fixture.transact(|tx| delete_with_members(tx, &vo(), GROUP, &root())).unwrap();
-            assert_eq!(fixture.store.run(|tx| purge_step(tx, &vo(), GROUP)).unwrap(), PurgeProgress::More);
+            assert!(run_step(&fixture, GroupPurgeCursor::default()).is_some());
             fixture.store.pairs_read() - before
         };
         assert_eq!(measure(120), measure(360));
+    }
+
+    #[test]
+    fn purge_step_does_not_read_the_tombstones_of_earlier_steps() {
+        let fixture = create_group_with_members(350);
+        fixture.transact(|tx| delete_with_members(tx, &vo(), GROUP, &root())).unwrap();
+        fixture.store.count_tombstones();
+        let mut cursor = GroupPurgeCursor::default();
+        let costs = [(); 3].map(|()| {
+            let before = fixture.store.pairs_read();
+            cursor = run_step(&fixture, cursor).unwrap();
+            fixture.store.pairs_read() - before
+        });
+        assert!(costs[1] < costs[0] && costs[2] == costs[1], "only the first step reads the clients: {costs:?}");
+    }
+
+    #[test]
+    fn purge_removes_the_members_before_its_cursor() {
+        let fixture = create_group_with_members(150);
+        fixture.transact(|tx| delete_with_members(tx, &vo(), GROUP, &root())).unwrap();
+        let past_the_end = GroupPurgeCursor { last_member: Some(UserId([255; 16])), are_clients_done: true };
+        let next = run_step(&fixture, past_the_end).unwrap();
+        assert_eq!(run_step(&fixture, next), None);
+        assert_eq!(fixture.store.with_view(|view| view.count(Memberships::ID)).unwrap(), 0);
     }
 
     #[test]
@@ -155,7 +210,8 @@ mod tests {
 
         // The leader runs one step and fails. The next leader finds the rest in the replicated state and continues.
         let pending_groups = || fixture.store.with_view(|view| list_being_removed(view, &vo())).unwrap();
-        let run_purge_step = || fixture.store.run(|tx| purge_step(tx, &vo(), GROUP)).unwrap();
+        let run_purge_step =
+            || run_step(&fixture, GroupPurgeCursor::default()).map_or(PurgeProgress::Done, |_| PurgeProgress::More);
         assert_eq!((pending_groups(), run_purge_step()), (vec![GROUP], PurgeProgress::More));
         assert_eq!(
             (pending_groups(), run_purge_step(), run_purge_step()),

@@ -25,7 +25,9 @@ mod update;
 
 pub use create::{CreateGroupError, NewGroup, create};
 pub use delete::{DeleteGroupError, delete};
-pub use delete_with_members::{DeletedGroup, DeletedGroups, delete_with_members, list_being_removed, purge_step};
+pub use delete_with_members::{
+    DeletedGroup, DeletedGroups, GroupPurgeCursor, delete_with_members, list_being_removed, purge_step,
+};
 pub(crate) use is_manager::{is_manager, is_manager_of_any};
 pub(crate) use join_default::join_default_groups;
 pub use labels_and_attributes::{remove_attribute, remove_label, set_attribute, set_label};
