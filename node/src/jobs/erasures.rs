@@ -38,8 +38,7 @@ impl RealmJob for ErasureJob {
     const INTERVAL: Duration = Duration::from_secs(1);
 
     async fn run_round(&mut self, ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
-        let mut in_progress = ctx.read(erasure::list_in_progress).await?;
-        in_progress.retain(|key| key.0 == *realm);
+        let in_progress = ctx.read(|view| erasure::list_in_progress_in_realm(view, realm)).await?;
         self.stalled.retain(|pseudonym, _| in_progress.iter().any(|key| key.1 == *pseudonym));
         for user_key in in_progress {
             if self.stalled.get(&user_key.1).is_some_and(|stalled| Instant::now() < stalled.retry_at) {

@@ -95,7 +95,23 @@ fn spare_restored_users(read: &impl Read, realm: &RealmId, mut traces: UserTrace
     if user::find_by_name(read, realm, &traces.user_name)?.is_some() {
         traces.user_name.clear();
     }
+    traces.later_user_names = list_unused_names(read, realm, traces.later_user_names.iter())?;
     Ok(traces)
+}
+
+/// Returns those of the user names that no user has.
+fn list_unused_names<'a>(
+    read: &impl Read,
+    realm: &RealmId,
+    names: impl Iterator<Item = &'a String>,
+) -> Result<Vec<String>, AbortError> {
+    let mut unused = Vec::new();
+    for name in names {
+        if user::find_by_name(read, realm, name)?.is_none() {
+            unused.push(name.clone());
+        }
+    }
+    Ok(unused)
 }
 
 /// Collects the identifiers of a user who is known at the restore point, and adds those that an unfinished erasure has
@@ -117,6 +133,7 @@ fn collect_traces(
         traces = spare_restored_users(tx, realm, traces)?;
     }
     if let Some(unfinished) = unfinished {
+        traces.later_user_names = list_unused_names(tx, realm, unfinished.user_names())?;
         traces.ips.clone_from(&unfinished.ips);
         traces.registration_requests.extend(unfinished.registration_requests.iter().cloned());
     }

@@ -1,7 +1,7 @@
 //! Tests that erased users stay erased after a restore from an older backup.
 
-use raft_store_core::{AuditChain, TxDecision};
-use serde_json::json;
+use raft_store_core::{AuditChain, Read as _, TxDecision};
+use serde_json::{Value, json};
 
 use super::recognise_test::try_import;
 use super::tests::{BERT, MIRA, PSEUDONYM, erase_completely, remaining_traces, run_erasure_job, setup, traces};
@@ -15,7 +15,7 @@ use crate::lifecycle::registration::{RegistrationRequest, RegistrationRequests, 
 use crate::restore::testing::{begin_restore, find_revocations, fork_restore_point};
 use crate::restore::{RevocationKind, RevocationTarget};
 use crate::testing::{TestRealm, root, vo};
-use crate::users::user::{self, CreateUserError};
+use crate::users::user::{self, CreateUserError, Provenance, UserPatch};
 
 /// Restores `point` as a new incarnation, and reapplies the erasures found in `last`.
 fn restore_and_erase_again(point: &TestRealm, last: &TestRealm) -> TestRealm {
@@ -82,6 +82,34 @@ fn an_applicant_who_was_approved_and_erased_after_the_backup_is_erased_again() {
     let new = restore_and_erase_again(&before, &fixture);
     run_erasure_job(&new);
     assert!(!new.state_contains(b"mvogt") && new.state_contains(b"bert@example.org"));
+}
+
+/// Erases a user who was renamed to `later_name` after the restore point, restores before the job has run, and returns
+/// the authors of an event in which the restore lists both names.
+fn authors_after_interrupted_erasure(later_name: &str) -> Value {
+    let fixture = TestRealm::new();
+    create_user(&fixture, MIRA, "mvogt", None);
+    create_user(&fixture, BERT, "bert", None);
+    let before = fork_restore_point(&fixture);
+    for (id, name) in [(BERT, "albert"), (MIRA, later_name)] {
+        let (realm, patch) = (fixture.realm(), UserPatch { user_name: Some(name.to_owned()), ..UserPatch::default() });
+        fixture.transact(|tx| user::update(tx, &realm, id, &patch, None, Provenance::Administrator, &root())).unwrap();
+    }
+    fixture.transact(|tx| erase(tx, &vo(), MIRA, PSEUDONYM, &root())).unwrap();
+    let new = restore_and_erase_again(&before, &fixture);
+    let (chain, changes) = (AuditChain::Realm("vo".to_owned()), json!({ "left_out": ["mvogt", later_name] }));
+    new.commit(|tx| event::record(tx, &chain, "realm.restore", "vo", changes.clone(), &root()).unwrap());
+    let number = new.store.with_view(|view| view.audit_head("vo")).unwrap().count;
+    run_erasure_job(&new);
+    let redacted = new.store.with_view(|view| view.get::<audit::RedactedEvents>(&("vo".to_owned(), number))).unwrap();
+    serde_json::from_slice::<Value>(&redacted.unwrap().row.body).unwrap()["changes"]["left_out"].take()
+}
+
+#[test]
+fn an_interrupted_erasure_removes_a_later_user_name_unless_a_restored_user_has_it() {
+    let pseudonym = format!("user {PSEUDONYM}");
+    assert_eq!(authors_after_interrupted_erasure("mlund"), json!([pseudonym, pseudonym]));
+    assert_eq!(authors_after_interrupted_erasure("bert"), json!([pseudonym, "bert"]));
 }
 
 /// Nothing remains of such events except the fact that they happened.

@@ -17,12 +17,12 @@ pub(crate) struct UserIdentifiers {
     pub(super) id: UserId,
     /// The ID that replaces the user's.
     pub(super) pseudonym: UserId,
-    pub(super) user_name: String,
+    pub(super) user_names: Vec<String>,
     /// The IDs of the user's registration requests.
     pub(super) registration_requests: BTreeSet<RequestId>,
     /// The IP addresses that only this user came from.
     pub(super) ips: Vec<IpAddr>,
-    /// The email addresses that only this user has, and the author name under which a restore records their actions.
+    /// The email addresses that only this user has, and the author names under which a restore records their actions.
     patterns: Vec<TextPattern>,
 }
 
@@ -52,23 +52,23 @@ impl UserIdentifiers {
     pub(super) fn from_erasure(erased: &StoredRecord<ErasedUsers>) -> Result<Option<Self>, AbortError> {
         let Some(traces) = &erased.row.traces else { return Ok(None) };
         let parse_id = |bytes: &[u8]| <[u8; 16]>::try_from(bytes).map_err(|_| AbortError::corrupt("erased user"));
-        let author = Some(&traces.user_name).filter(|name| !name.is_empty()).map(|name| format!("user {name}"));
+        let authors: Vec<String> = traces.user_names().map(|name| format!("user {name}")).collect();
         let exclusive = traces.emails.iter().filter(|address| !traces.shared_emails.contains(address));
         Ok(Some(Self {
             id: UserId(parse_id(&traces.id)?),
             pseudonym: erased.user_id(),
-            user_name: traces.user_name.clone(),
+            user_names: traces.user_names().cloned().collect(),
             registration_requests: traces
                 .registration_requests
                 .iter()
                 .map(|request_id| parse_id(request_id).map(RequestId))
                 .collect::<Result<_, _>>()?,
             ips: traces.ips.iter().filter_map(|position| position.parse().ok()).collect(),
-            patterns: exclusive.chain(&author).map(|text| TextPattern::new(text)).collect(),
+            patterns: exclusive.chain(&authors).map(|text| TextPattern::new(text)).collect(),
         }))
     }
 
-    /// Iterates over the email addresses and the author name that are searched for, in lower case.
+    /// Iterates over the email addresses and the author names that are searched for, in lower case.
     pub(super) fn texts(&self) -> impl Iterator<Item = &[u8]> {
         self.patterns.iter().filter_map(|pattern| pattern.in_key.get(..pattern.length))
     }

@@ -20,6 +20,18 @@ pub fn list_in_progress(view: &View<'_>) -> Result<Vec<(RealmId, UserId)>, Abort
     Ok(view.scan_index::<ErasuresInProgress>(&())?.into_iter().map(|erased| erased.key).collect())
 }
 
+/// Lists the incomplete erasures of one realm.
+///
+/// # Errors
+/// When storage fails.
+pub fn list_in_progress_in_realm(view: &View<'_>, realm: &RealmId) -> Result<Vec<(RealmId, UserId)>, AbortError> {
+    if view.level() < ErasedUsers::SINCE {
+        return Ok(Vec::new());
+    }
+    // The index key is empty, so an entry begins with the record's key.
+    view.list_index_keys::<ErasuresInProgress>(realm, usize::MAX)
+}
+
 /// Returns the original IDs of the users of a realm who are being erased.
 pub(crate) fn users_being_erased(view: &View<'_>, realm: &RealmId) -> Result<BTreeSet<UserId>, AbortError> {
     let mut erasing = BTreeSet::new();
@@ -55,9 +67,8 @@ pub(super) fn has_erasures(read: &impl Read, realm: &RealmId) -> Result<bool, Ab
 
 /// Returns whether an erasure in progress will mask one of `emails`. The read is guarded only by [`has_erasures`].
 pub(super) fn will_mask_any(read: &impl Read, realm: &RealmId, emails: &[Email]) -> Result<bool, AbortError> {
-    let erasures = read.unguarded().scan_index::<ErasuresInProgress>(&())?;
-    let mut traces =
-        erasures.iter().filter(|erasure| erasure.key.0 == *realm).filter_map(|erasure| erasure.row.traces.as_ref());
+    let erasures = read.unguarded().scan_index::<ErasuresInProgress>(realm)?;
+    let mut traces = erasures.iter().filter_map(|erasure| erasure.row.traces.as_ref());
     Ok(traces.any(|traces| {
         let mut masked = traces.emails.iter().filter(|address| !traces.shared_emails.contains(address));
         masked.any(|address| emails.iter().any(|email| email.value.eq_ignore_ascii_case(address)))

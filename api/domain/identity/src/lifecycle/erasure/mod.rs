@@ -40,8 +40,8 @@ mod tests;
 
 pub use after_restore::{ReappliedErasure, erase_again, list_erased_since};
 pub use apply::{StepOutcome, apply_part_rewrite, apply_step};
-pub use in_progress::list_in_progress;
 pub(crate) use in_progress::{gains_address_being_erased, users_being_erased};
+pub use in_progress::{list_in_progress, list_in_progress_in_realm};
 pub use lookup::{get, list};
 pub use notice::{ErasureNotices, load_original_id};
 pub use readmit::{ReadmitError, readmit};

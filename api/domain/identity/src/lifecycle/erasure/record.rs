@@ -65,6 +65,16 @@ pub struct UserTraces {
     /// The IDs of the user's registration requests, by which the audit log refers to them.
     #[prost(bytes = "vec", repeated, tag = "6")]
     pub registration_requests: Vec<Vec<u8>>,
+    /// The user names that the user had after a restore point, if the restore interrupted the erasure.
+    #[prost(string, repeated, tag = "7")]
+    pub later_user_names: Vec<String>,
+}
+
+impl UserTraces {
+    /// Iterates over all known user names.
+    pub(super) fn user_names(&self) -> impl Iterator<Item = &String> {
+        std::iter::once(&self.user_name).filter(|name| !name.is_empty()).chain(&self.later_user_names)
+    }
 }
 
 impl std::fmt::Debug for UserTraces {

@@ -93,14 +93,14 @@ impl UserIdentifiers {
     /// Returns the terms under which the audit index lists every event that [`redact_body`] changes.
     pub(super) fn audit_terms(&self) -> Vec<AuditTerm> {
         let ips = self.ips.iter().copied().map(AuditTerm::Ip).chain(self.networks().map(AuditTerm::Network));
-        let author = (!self.user_name.is_empty()).then(|| AuditTerm::Author(self.user_name.clone()));
-        self.ids().map(AuditTerm::Id).chain(ips).chain(author).collect()
+        let authors = self.user_names.iter().cloned().map(AuditTerm::Author);
+        self.ids().map(AuditTerm::Id).chain(ips).chain(authors).collect()
     }
 
     /// Whether the body might mention the user, and is worth parsing.
     fn may_appear_in(&self, body: &[u8]) -> bool {
         let ips = self.ips.iter().copied().chain(self.networks()).map(|ip| ip.to_string());
-        let authors = AUTHOR_FIELDS.iter().filter(|_| !self.user_name.is_empty()).map(ToString::to_string);
+        let authors = AUTHOR_FIELDS.iter().filter(|_| !self.user_names.is_empty()).map(ToString::to_string);
         self.ids().chain(ips).chain(authors).any(|text| memmem::find(body, text.as_bytes()).is_some())
     }
 
@@ -108,7 +108,7 @@ impl UserIdentifiers {
     fn pseudonymise_json(&self, value: &mut Value, member: &str) {
         match value {
             Value::String(text) => {
-                let is_name = |name: &str| !name.is_empty() && name.to_lowercase() == self.user_name.to_lowercase();
+                let is_name = |name: &str| self.user_names.iter().any(|own| own.to_lowercase() == name.to_lowercase());
                 if AUTHOR_FIELDS.contains(&member) && is_name(text.strip_prefix("user ").unwrap_or(text)) {
                     *text = format!("user {}", self.pseudonym);
                 }

@@ -73,6 +73,7 @@ pub(super) fn build_record(tx: &Tx<'_>, realm: &RealmId, id: UserId, row: &User)
             shared_emails: shared,
             ips: Vec::new(),
             registration_requests: registration_requests.iter().map(|request| request.id().0.to_vec()).collect(),
+            later_user_names: Vec::new(),
         }),
         ..ErasedUser::default()
     })

@@ -355,7 +355,9 @@ fn bytes_of_each_record() {
         shared_emails: vec!["b@a.example".into()],
         ips: vec!["192.0.2.1".into()],
         registration_requests: vec![vec![5; 16]],
+        later_user_names: Vec::new(),
     };
+    let renamed = UserTraces { later_user_names: vec!["mlund".into()], ..UserTraces::default() };
     let full_record = ErasedUser {
         fingerprints: vec![vec![1; 32], vec![2; 32]],
         id_fingerprint: vec![3; 32],
@@ -368,6 +370,7 @@ fn bytes_of_each_record() {
     let records = [
         ("erased person", full_record.encode_to_vec()),
         ("what is left of an event", RedactedEvent { body: b"{}".to_vec() }.encode_to_vec()),
+        ("traces of a renamed user", renamed.encode_to_vec()),
     ];
     let lines = records.iter().fold(String::new(), |text, (name, bytes)| text + &format!("{name}: {}\n", hex(bytes)));
     compare("erasure.txt", &lines);
