@@ -54,7 +54,7 @@ impl AuditChainStatus {
         let keep_days = view.get::<Retentions>(&name)?.map(|stored| stored.row.keep_days);
         let after_seconds = Some(archive.after_seconds).filter(|seconds| *seconds != 0);
         let oldest = if archive.parts == 0 { None } else { find_part_after(view, chain, 0)? };
-        let failures = view.scan::<ArchiveFailures>(&name, None, usize::MAX)?;
+        let failures = list_failure_reasons(view, &name)?;
         Ok(Self {
             chain: name,
             stored_events,
@@ -65,9 +65,23 @@ impl AuditChainStatus {
             parts: archive.parts,
             archived_bytes: archive.bytes,
             has_parts_elsewhere: archive.parts > 0 && !list_parts_elsewhere(view, chain, cluster, 1)?.is_empty(),
-            failures: failures.into_iter().map(|failure| failure.row.message).collect(),
+            failures,
         })
     }
+}
+
+/// Lists the reasons why jobs fail on a chain's archive. Of several messages that end with the same cause, it keeps the
+/// longest, which also states the consequence.
+fn list_failure_reasons(view: &View<'_>, chain: &String) -> Result<Vec<String>, AbortError> {
+    let mut failures = view.scan::<ArchiveFailures>(chain, None, usize::MAX)?;
+    failures.sort_by_key(|failure| std::cmp::Reverse(failure.row.message.len()));
+    let mut reasons: Vec<String> = Vec::new();
+    for failure in failures {
+        if !reasons.iter().any(|reason| reason.ends_with(&failure.row.message)) {
+            reasons.push(failure.row.message);
+        }
+    }
+    Ok(reasons)
 }
 
 /// Returns the status of the cluster's chain, and of the chain of each realm that is in service or can be recovered.
@@ -133,4 +147,24 @@ pub fn save_failure(
         tx.delete::<ArchiveFailures>(&key)?;
     }
     Ok(TxDecision::Commit(()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{TestRealm, root};
+
+    #[test]
+    fn cause_that_stops_two_jobs_is_listed_once() {
+        let fixture = TestRealm::new();
+        let chain = AuditChain::Realm("vo".to_owned());
+        let save_and_list = |job: &str, message: &str| {
+            fixture.store.run(|tx| save_failure(tx, &chain, job, Some(message))).unwrap();
+            fixture.store.with_view(|view| list_chains(view, "cluster", &root())).unwrap().remove(1).failures
+        };
+        let stalled = "an erasure cannot be completed: no space is left";
+        assert_eq!(save_and_list("audit_archive", "no space is left"), ["no space is left"]);
+        assert_eq!(save_and_list("erasures", stalled), [stalled]);
+        assert_eq!(save_and_list("audit_archive", "access is denied"), [stalled, "access is denied"]);
+    }
 }
