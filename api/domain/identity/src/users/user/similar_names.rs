@@ -1,8 +1,10 @@
 //! Finds users with similar names, so that a user does not get a second account by mistake.
 
 use std::collections::BTreeSet;
+use std::sync::LazyLock;
 
 use raft_store_core::{AbortError, ClusterLevel, Index, IndexId, Read as _, StoredRecord, View};
+use regex::Regex;
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
@@ -16,10 +18,33 @@ use crate::text::fold;
 /// The maximum number of words of a family name that are indexed. Each is an index entry.
 const MAX_WORDS: usize = 4;
 
-/// Splits a name into words without accents or case. Characters that Unicode has not assigned yet are omitted, because
-/// their folded form may change, and the index with it.
+/// The characters that Unicode 17 added, as part of a character class. The `regex` crate's tables end at Unicode 16.
+const ADDED_IN_UNICODE_17: &str = r"
+    \u{88F} \u{C5C} \u{CDC} \u{1ACF}-\u{1ADD} \u{1AE0}-\u{1AEB} \u{20C1} \u{2B96} \u{A7CE}-\u{A7CF} \u{A7D2}
+    \u{A7D4} \u{A7F1} \u{FBC3}-\u{FBD2} \u{FD90}-\u{FD91} \u{FDC8}-\u{FDCE} \u{10940}-\u{10959} \u{10EC5}-\u{10EC7}
+    \u{10ED0}-\u{10ED8} \u{10EFA}-\u{10EFB} \u{11B60}-\u{11B67} \u{11DB0}-\u{11DDB} \u{11DE0}-\u{11DE9}
+    \u{16EA0}-\u{16EB8} \u{16EBB}-\u{16ED3} \u{16FF2}-\u{16FF6} \u{187F8}-\u{187FF} \u{18D09}-\u{18D1E}
+    \u{18D80}-\u{18DF2} \u{1CCFA}-\u{1CCFC} \u{1CEBA}-\u{1CED0} \u{1CEE0}-\u{1CEF0} \u{1E6C0}-\u{1E6DE}
+    \u{1E6E0}-\u{1E6F5} \u{1E6FE}-\u{1E6FF} \u{1F6D8} \u{1F777}-\u{1F77A} \u{1F8D0}-\u{1F8D8} \u{1FA54}-\u{1FA57}
+    \u{1FA8A} \u{1FA8E} \u{1FAC8} \u{1FACD} \u{1FAEA} \u{1FAEF} \u{1FBFA} \u{2B73A}-\u{2B73F} \u{2CEA2}-\u{2CEAD}
+    \u{323B0}-\u{33479}
+";
+
+/// Matches a character that Unicode 17 has not assigned.
+#[expect(clippy::expect_used, reason = "the pattern is a constant, which the tests compile")]
+static AFTER_UNICODE_17: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(&format!(r"(?x)[^\p{{Age=16.0}}{ADDED_IN_UNICODE_17}]")).expect("the pattern is valid")
+});
+
+/// Splits a name into words without accents or case, and omits the words that PRECIS does not allow.
+///
+/// The words are index keys, so they must not depend on the compiler's Unicode version. Characters after Unicode 17
+/// therefore always separate words, as they did in release 0.3.
 fn normalised_words(name: &str) -> Vec<String> {
-    let unaccented_name: String = fold::word(name).nfd().filter(|c| !is_combining_mark(*c)).collect();
+    let mut unaccented_name: String = fold::word(name).nfd().filter(|c| !is_combining_mark(*c)).collect();
+    if !unaccented_name.is_ascii() {
+        unaccented_name = AFTER_UNICODE_17.replace_all(&unaccented_name, " ").into_owned();
+    }
     let words =
         unaccented_name.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty() && is_assigned(word));
     words.map(str::to_owned).collect()
@@ -91,6 +116,27 @@ mod tests {
 
     fn name(given: &str, family: &str) -> NameParts {
         NameParts { given: given.into(), family: family.into(), ..NameParts::default() }
+    }
+
+    #[test]
+    fn letters_after_unicode_17_separate_words() {
+        let later: Vec<char> = ('\0'..=char::MAX)
+            .filter(|c| c.is_alphanumeric() && AFTER_UNICODE_17.is_match(c.encode_utf8(&mut [0; 4])))
+            .collect();
+        assert!(!later.is_empty(), "the compiler knows Unicode 18");
+        // The others are folded into older letters.
+        for letter in later.into_iter().filter(|letter| letter.nfkd().eq([*letter]) && !is_combining_mark(*letter)) {
+            assert_eq!(normalised_words(&format!("Vogt{letter}Lund")), ["vogt", "lund"]);
+        }
+        // A letter of Unicode 17 belongs to its word, which PRECIS does not allow.
+        assert_eq!(normalised_words("Vogt\u{323B0} Lund"), ["lund"]);
+    }
+
+    /// Newer tables would fold more characters, and change the keys of stored names that contain them.
+    #[test]
+    fn folding_uses_the_unicode_tables_of_release_0_3() {
+        assert_eq!((unicode_normalization::UNICODE_VERSION, caseless::UNICODE_VERSION), ((18, 0, 0), (16, 0, 0)));
+        assert_eq!(normalised_words("Vo\u{1ADE}gt"), ["vogt"], "a combining mark of Unicode 18");
     }
 
     #[test]
