@@ -35,6 +35,21 @@ fn list_events(node: &Node, options: &str) -> Result<Vec<Value>> {
     response.get("events").and_then(Value::as_array).cloned().context("no events")
 }
 
+/// Checks that the unfiltered list and a valid export each have one `user.create` event with only a redacted copy.
+pub(crate) fn expect_one_redacted_creation(node: &Node) -> Result<()> {
+    let dir = tempfile::tempdir()?;
+    let export = dir.path().join("export.jsonl");
+    woadctl(node, &format!("audit export main --out {}", export.display()))?;
+    ensure!(woadctl(node, &format!("audit verify --file {}", export.display()))?.contains("the chain is valid"));
+    let exported = fs::read_to_string(export)?.lines().map(serde_json::from_str).collect::<Result<Vec<Value>, _>>()?;
+    ensure!(exported.iter().all(|line| line["body"].is_null() || line.get("event").is_none()));
+    for events in [list_events(node, "--from 1 --limit 100")?, exported] {
+        let is_redacted = |event: &&Value| event["body"].is_null() && event["event"]["what"] == "user.create";
+        ensure!(events.iter().filter(is_redacted).count() == 1, "{events:?}");
+    }
+    Ok(())
+}
+
 /// Alters every object, and checks that reading fails and that an erasure waits until the objects are intact again.
 async fn erase_user_while_damaged(node: &Node, target: &Path, user: &TestUser) -> Result<()> {
     let objects = read_objects(target)?;
@@ -112,6 +127,7 @@ async fn archived_events_are_searched_verified_and_erased() -> Result<()> {
     ensure!(list_events(node, &format!("--user {} --event user.create", bob.id))?.is_empty());
     ensure!(list_events(node, "--event user.create")?.len() == 1, "the redacted copy of alice's event is lost");
     ensure!(!woadctl(node, "audit export main --out -")?.contains(&alice.id));
+    expect_one_redacted_creation(node)?;
 
     let is_swept = async || {
         let parts = load_status(node).await?["parts"].as_u64()?;

@@ -14,6 +14,7 @@ use woad_tests::{
     Browser, BrowserTransport, Cluster, ClusterSetup, HttpResponse, HttpsEndpoint, Node, Realm, TestUser, eventually,
 };
 
+use crate::audit_archive::expect_one_redacted_creation;
 use crate::secrets_at_rest::collect_files;
 
 const TIMEOUT: Duration = Duration::from_secs(30);
@@ -157,6 +158,7 @@ async fn compacted_data_directory_holds_no_trace_of_an_erased_user() -> Result<(
         async || node.admin.get_json(&erasure).await.ok().filter(|erasure| erasure["done_ms"].is_u64());
     let (completed, _) = eventually("the erasure is done", TIMEOUT, finished_erasure).await?;
     ensure!(completed["removed"].as_array().is_some_and(|removed| removed.len() > 3), "{completed}");
+    expect_one_redacted_creation(node)?;
     write_until_purged(node, &realm, "one").await?;
     let data = node.data_dir();
     cluster.node_mut(0)?.terminate().await?;

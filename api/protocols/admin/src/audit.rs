@@ -31,7 +31,7 @@ pub(crate) struct AuditEventView {
     head: String,
     /// The body exactly as written, for computing its digest; null if the event was erased.
     body: Option<String>,
-    /// The body as parsed JSON.
+    /// The body as parsed JSON. If a user was erased from the event, it is the redacted copy, which no digest covers.
     event: Value,
 }
 
@@ -46,6 +46,17 @@ impl From<StoredEvent> for AuditEventView {
             event: serde_json::from_slice(&event.body).unwrap_or_default(),
             body: String::from_utf8(event.body).ok().filter(|body| !body.is_empty()),
         }
+    }
+}
+
+impl AuditEventView {
+    /// Adds the redacted copy of an erased body. `body` stays null, because the copy does not match the digest.
+    fn with_redacted_copy(event: StoredEvent, copy: Option<&Vec<u8>>) -> Self {
+        let mut view = Self::from(event);
+        if let Some(copy) = copy.filter(|_| view.body.is_none()) {
+            view.event = serde_json::from_slice(copy).unwrap_or_default();
+        }
+        view
     }
 }
 
@@ -114,16 +125,22 @@ async fn load_page(call: &ClusterCall, chain: &AuditChain) -> Result<Json<AuditE
             pending_erasures: archive::list_erased_events(view, chain, MAX_PENDING_ERASURES)?,
             events: Vec::new(),
         };
-        Ok((page, parts, stored))
+        let mut copies = stored.clone();
+        audit::fill_redacted_bodies(view, chain, &mut copies)?;
+        Ok((page, parts, stored, copies))
     });
-    let (mut page, parts, stored) = read.await?;
+    let (mut page, parts, stored, copies) = read.await?;
     for part in &parts {
         let content = read_part(call, part, from > part.row.first_event).await?;
         let events = content.events.iter().filter(|event| event.number >= from);
         let remaining = limit.saturating_sub(page.events.len());
-        page.events.extend(events.take(remaining).cloned().map(AuditEventView::from));
+        for event in events.take(remaining) {
+            page.events.push(AuditEventView::with_redacted_copy(event.clone(), content.redacted.get(&event.number)));
+        }
     }
-    page.events.extend(stored.into_iter().map(AuditEventView::from));
+    for (event, copy) in stored.into_iter().zip(&copies) {
+        page.events.push(AuditEventView::with_redacted_copy(event, Some(&copy.body)));
+    }
     Ok(Json(page))
 }
 

@@ -58,6 +58,9 @@ pub(in crate::commands) fn list_findings(chain: &Value) -> Vec<String> {
     let failures = array_field(chain, "failures").iter().filter_map(Value::as_str);
     let mut findings: Vec<String> =
         failures.map(|reason| format!("the archive of {log} fails: {}", sanitise_text(reason))).collect();
+    if let Some(last) = findings.last_mut() {
+        last.push_str("; see \"The audit archive fails\" in docs/operate/runbook.md");
+    }
     if is_true(chain, "has_parts_elsewhere") {
         findings.push(format!(
             "archived parts of {log} are not yet copied from the previous backup target or cluster: keep its \
@@ -120,6 +123,7 @@ mod tests {
         let large = list_findings(&json!({ "chain": "vo", "stored_events": 1_000_000, "is_too_large": true }));
         assert!(large[0].contains("`woadctl audit archive vo --after 90d`"), "{large:?}");
         let failing = list_findings(&json!({ "chain": "", "failures": ["no space is left"] }));
-        assert_eq!(failing, ["the archive of the cluster's audit log fails: no space is left"]);
+        let remedy = "see \"The audit archive fails\" in docs/operate/runbook.md";
+        assert_eq!(failing, [format!("the archive of the cluster's audit log fails: no space is left; {remedy}")]);
     }
 }

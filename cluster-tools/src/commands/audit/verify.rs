@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::{AuditChainArgs, MAX_PAGE_SIZE, OperatorContext};
 use crate::audit_chain::{ChainAnchors, ChainEnd, ChainRecord, ChainVerifier};
@@ -26,9 +26,19 @@ pub(crate) struct VerifyAuditArgs {
 #[derive(Debug, Deserialize, Serialize)]
 #[serde(untagged)]
 pub(super) enum ExportLine {
-    Record(ChainRecord),
+    Record(ExportRecord),
     Anchors(ChainAnchors),
     End(ChainEnd),
+}
+
+/// The line of one event in an export.
+#[derive(Debug, Deserialize, Serialize)]
+pub(super) struct ExportRecord {
+    #[serde(flatten)]
+    record: ChainRecord,
+    /// The redacted copy of a body from which a user was erased. It cannot be verified.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    event: Option<Value>,
 }
 
 /// Reads a chain from a node, page by page.
@@ -49,7 +59,7 @@ impl<'a> ChainReader<'a> {
     pub(super) async fn next_page(&mut self) -> Result<Option<Vec<ExportLine>>, CliError> {
         let Some(from) = self.next_number else { return Ok(None) };
         let page = self.chain.fetch_page(self.operator, from, MAX_PAGE_SIZE).await?;
-        let records: Vec<ChainRecord> = serde_json::from_value(page.get("events").cloned().unwrap_or_default())
+        let records: Vec<ExportRecord> = serde_json::from_value(page.get("events").cloned().unwrap_or_default())
             .map_err(|_| CliError::InvalidResponse)?;
         let end: ChainEnd = serde_json::from_value(page.clone()).map_err(|_| CliError::InvalidResponse)?;
         let mut lines = Vec::new();
@@ -59,8 +69,12 @@ impl<'a> ChainReader<'a> {
                 serde_json::from_value(page.clone()).map_err(|_| CliError::InvalidResponse)?,
             ));
         }
-        let last = records.last().map(|record| record.number);
-        lines.extend(records.into_iter().map(ExportLine::Record));
+        let last = records.last().map(|line| line.record.number);
+        for ExportRecord { record, event } in records {
+            // The node also returns `event` beside an intact body.
+            let event = event.filter(|_| record.body.is_none());
+            lines.push(ExportLine::Record(ExportRecord { record, event }));
+        }
         self.next_number = last.filter(|last| *last < end.count).map(|last| last + 1);
         if self.next_number.is_none() {
             lines.push(ExportLine::End(end));
@@ -83,7 +97,7 @@ impl ChainVerification {
             (ExportLine::Anchors(anchors), slot @ None) => {
                 *slot = Some(ChainVerifier::start(&anchors).map_err(broken_chain_error)?);
             }
-            (ExportLine::Record(record), Some(verifier)) => {
+            (ExportLine::Record(ExportRecord { record, .. }), Some(verifier)) => {
                 verifier.verify_record(&record).map_err(broken_chain_error)?;
             }
             (ExportLine::End(end), Some(verifier)) => verifier.verify_end(&end).map_err(broken_chain_error)?,
