@@ -23,6 +23,8 @@ use crate::wait::eventually;
 pub const HOST: &str = "iam.test";
 /// The host name of a second realm.
 pub const OTHER_HOST: &str = "other.test";
+/// The time within which a process must stop after SIGSTOP. A thread first completes a pending disk operation.
+const PAUSE_TIMEOUT: Duration = Duration::from_secs(30);
 /// The host name of a third realm.
 pub const THIRD_HOST: &str = "third.test";
 /// The marker written to a node's log before each start.
@@ -206,12 +208,30 @@ impl Node {
         Ok(kill_process(self.pid()?, Signal::KILL)?)
     }
 
-    /// Pauses the process with SIGSTOP.
+    /// Pauses the process with SIGSTOP, and blocks until all its threads have stopped. The signal goes to one thread,
+    /// and the others keep responding to peers until that thread is scheduled.
     ///
     /// # Errors
-    /// When the process is not running.
+    /// When the process is not running, or does not stop.
     pub fn pause(&self) -> Result<()> {
-        Ok(kill_process(self.pid()?, Signal::STOP)?)
+        kill_process(self.pid()?, Signal::STOP)?;
+        let started = Instant::now();
+        while !self.are_all_threads_stopped()? {
+            ensure!(started.elapsed() < PAUSE_TIMEOUT, "the node did not stop within {PAUSE_TIMEOUT:?}");
+            std::thread::sleep(Duration::from_millis(1));
+        }
+        Ok(())
+    }
+
+    fn are_all_threads_stopped(&self) -> Result<bool> {
+        for thread in fs::read_dir(format!("/proc/{}/task", self.process_id()?))? {
+            // A thread may have exited since it was listed.
+            let Ok(status) = fs::read_to_string(thread?.path().join("status")) else { continue };
+            if !status.lines().any(|line| line.starts_with("State:") && line.contains("stop")) {
+                return Ok(false);
+            }
+        }
+        Ok(true)
     }
 
     /// Resumes the process with SIGCONT.
