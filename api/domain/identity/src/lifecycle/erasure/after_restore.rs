@@ -85,11 +85,20 @@ pub fn list_erased_since(
     Ok(pending.into_values().collect())
 }
 
-/// Keeps an erasure from removing a name or email address that belonged to another user at the restore point.
+/// Keeps an erasure from removing a name or email address that belonged to another user at the restore point, and that
+/// user's registration requests.
 fn spare_restored_users(read: &impl Read, realm: &RealmId, mut traces: UserTraces) -> Result<UserTraces, AbortError> {
     for address in &traces.emails {
-        if !traces.shared_emails.contains(address) && !user::find_by_email(read, realm, address)?.is_empty() {
+        if user::find_by_email(read, realm, address)?.iter().all(|account| traces.id == account.id().0) {
+            continue;
+        }
+        if !traces.shared_emails.contains(address) {
             traces.shared_emails.push(address.clone());
+        }
+        for request in registration::list_by_email(read, realm, address)? {
+            if request.row.account != traces.id {
+                traces.registration_requests.retain(|request_id| *request_id != request.id().0);
+            }
         }
     }
     if user::find_by_name(read, realm, &traces.user_name)?.is_some() {
@@ -114,6 +123,27 @@ fn list_unused_names<'a>(
     Ok(unused)
 }
 
+/// Adds the identifiers that the user had at the erasure to those at the restore point. For an email address that the
+/// user had at the restore point, that state alone decides whether it is shared.
+fn add_later_traces(traces: &mut UserTraces, later: UserTraces) {
+    traces.later_user_names = later.user_names().cloned().collect();
+    traces.ips = later.ips;
+    traces.registration_requests.extend(later.registration_requests);
+    for address in later.emails {
+        if traces.emails.contains(&address) {
+            continue;
+        }
+        let is_shared = match traces.emails.iter().find(|known| user::email_key(known) == user::email_key(&address)) {
+            Some(other_spelling) => traces.shared_emails.contains(other_spelling),
+            None => later.shared_emails.contains(&address),
+        };
+        if is_shared {
+            traces.shared_emails.push(address.clone());
+        }
+        traces.emails.push(address);
+    }
+}
+
 /// Collects the identifiers of a user who is known at the restore point, and adds those that an unfinished erasure has
 /// found since.
 fn collect_traces(
@@ -133,9 +163,7 @@ fn collect_traces(
         traces = spare_restored_users(tx, realm, traces)?;
     }
     if let Some(unfinished) = unfinished {
-        traces.later_user_names = list_unused_names(tx, realm, unfinished.user_names())?;
-        traces.ips.clone_from(&unfinished.ips);
-        traces.registration_requests.extend(unfinished.registration_requests.iter().cloned());
+        add_later_traces(&mut traces, spare_restored_users(tx, realm, unfinished.clone())?);
     }
     Ok(Some(traces))
 }

@@ -9,13 +9,14 @@ use super::*;
 use crate::Caller;
 use crate::authentication::session::testing::{create_user, set_active};
 use crate::authentication::signin::testing::HOME_IP;
+use crate::clients::client::{Client, Clients};
 use crate::events::{audit, event};
 use crate::ids::{RequestId, UserId};
 use crate::lifecycle::registration::{RegistrationRequest, RegistrationRequests, RequestStatus};
 use crate::restore::testing::{begin_restore, find_revocations, fork_restore_point};
 use crate::restore::{RevocationKind, RevocationTarget};
-use crate::testing::{TestRealm, root, vo};
-use crate::users::user::{self, CreateUserError, Provenance, UserPatch};
+use crate::testing::{TestRealm, id, root, vo};
+use crate::users::user::{self, CreateUserError, Email, Provenance, UserPatch, Users};
 
 /// Restores `point` as a new incarnation, and reapplies the erasures found in `last`.
 fn restore_and_erase_again(point: &TestRealm, last: &TestRealm) -> TestRealm {
@@ -110,6 +111,60 @@ fn an_interrupted_erasure_removes_a_later_user_name_unless_a_restored_user_has_i
     let pseudonym = format!("user {PSEUDONYM}");
     assert_eq!(authors_after_interrupted_erasure("mlund"), json!([pseudonym, pseudonym]));
     assert_eq!(authors_after_interrupted_erasure("bert"), json!([pseudonym, "bert"]));
+}
+
+/// Changes the email addresses of Bert and Mira after the restore point, erases Mira, restores before the job has run,
+/// and completes the erasure. Before the restore point, a client has `mira_email` as its contact, and Bert has
+/// registered. Returns whether the contact remains, and whether Bert's registration request counted as Mira's.
+fn interrupt_erasure_after_email_changes(bert_email: &str, mira_email: &str) -> (bool, bool) {
+    let fixture = TestRealm::new();
+    create_user(&fixture, MIRA, "mvogt", None);
+    create_user(&fixture, BERT, "bert", None);
+    let (client_key, request_id) = ((vo(), id("srm")), RequestId([1; 16]));
+    fixture.commit(|tx| {
+        let client = Client { contacts: vec![mira_email.to_owned()], ..Client::default() };
+        tx.put::<Clients>(client_key.clone(), client).unwrap().unwrap();
+        let (email, account) = ("bert@example.org".to_owned(), BERT.0.to_vec());
+        let request = RegistrationRequest { email, account, ..RegistrationRequest::default() };
+        tx.put::<RegistrationRequests>((vo(), request_id), request).unwrap().unwrap();
+    });
+    let before = fork_restore_point(&fixture);
+    for (id, address) in [(BERT, bert_email), (MIRA, mira_email)] {
+        // The record is written directly, because this realm rejects duplicate addresses.
+        fixture.commit(|tx| {
+            let mut account = user::get(tx, &vo(), id).unwrap().unwrap();
+            account.row.emails = vec![Email { value: address.to_owned(), ..Email::default() }];
+            tx.put::<Users>(account.key, account.row).unwrap().unwrap();
+        });
+    }
+    fixture.transact(|tx| erase(tx, &vo(), MIRA, PSEUDONYM, &root())).unwrap();
+    let new = restore_and_erase_again(&before, &fixture);
+    let erasure = new.store.with_view(|view| view.get::<ErasedUsers>(&(vo(), PSEUDONYM))).unwrap().unwrap();
+    let has_request = erasure.row.traces.unwrap().registration_requests.contains(&request_id.0.to_vec());
+    run_erasure_job(&new);
+    let client = new.store.with_view(|view| view.get::<Clients>(&client_key)).unwrap().unwrap();
+    (client.row.contacts == [mira_email], has_request)
+}
+
+#[test]
+fn an_interrupted_erasure_removes_a_later_email_address() {
+    for (bert_email, mira_email) in [
+        ("albert@example.org", "mlund@example.org"),
+        // Only Mira had this address at the restore point.
+        ("mvogt@example.org", "mvogt@example.org"),
+        ("mvogt@example.org", "MVogt@example.org"),
+    ] {
+        assert_eq!(interrupt_erasure_after_email_changes(bert_email, mira_email), (false, false), "{mira_email}");
+    }
+}
+
+#[test]
+fn an_interrupted_erasure_spares_a_later_email_address_that_another_user_had() {
+    for (bert_email, mira_email) in
+        [("albert@example.org", "bert@example.org"), ("team@example.org", "team@example.org")]
+    {
+        assert_eq!(interrupt_erasure_after_email_changes(bert_email, mira_email), (true, false), "{mira_email}");
+    }
 }
 
 /// Nothing remains of such events except the fact that they happened.
