@@ -133,7 +133,7 @@ impl Node {
         collectors.push(self.failures.collector());
         collectors.extend(self.cluster.shared.stats.collectors());
         collectors.extend(self.sync_thread.stats().collectors());
-        collectors.extend(self.cluster.shared.database.cache_stats.collectors());
+        collectors.extend(self.cluster.shared.database.read_stats.collectors());
         collectors.extend(self.agreement_metrics.collectors());
         let source = crate::metrics::CollectorSource {
             cluster: Arc::clone(&self.cluster),

@@ -10,7 +10,8 @@ use arc_swap::{ArcSwap, ArcSwapOption};
 use super::engine::{Engine, EngineBatch, FamilySlot, SharedVolume};
 use super::kv::WriteTrackers;
 use super::local_volume::LocalVolume;
-use super::record_cache::{RECORD_CACHE_BYTES, RecordCache, RecordCacheStats};
+use super::read_stats::ReadStats;
+use super::record_cache::{RECORD_CACHE_BYTES, RecordCache};
 use super::rocks::RocksEngine;
 use super::sentinel;
 use crate::fatal_error::FatalErrorSink;
@@ -133,7 +134,7 @@ pub(crate) struct Database {
     pub(crate) data_dir: PathBuf,
     pub(crate) generation: ArcSwap<Generation>,
     pub(crate) fatal_errors: Arc<FatalErrorSink>,
-    pub(crate) cache_stats: RecordCacheStats,
+    pub(crate) read_stats: ReadStats,
 }
 
 pub(crate) fn io_error(error: impl std::error::Error) -> io::Error {
@@ -181,7 +182,7 @@ impl Database {
             data_dir: data_dir.to_owned(),
             generation: ArcSwap::from_pointee(Generation::new(1)),
             fatal_errors: Arc::default(),
-            cache_stats: RecordCacheStats::new().map_err(io_error)?,
+            read_stats: ReadStats::new().map_err(io_error)?,
         };
         let read = |key: &str| this.meta(key);
         match read("format")?.as_deref() {

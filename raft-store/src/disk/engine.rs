@@ -5,6 +5,7 @@
 //! durable after the next sync, and a crash leaves a prefix of the batches. Creating and dropping a column family is
 //! durable.
 
+use std::cell::Cell;
 use std::fmt;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -37,6 +38,15 @@ pub(crate) trait EngineSnapshot: Send + Sync {
     fn get(&self, slot: FamilySlot, key: &[u8]) -> io::Result<Option<Vec<u8>>>;
     /// Iterates over the pairs with `from <= key < to` in ascending order; to the end if `to` is `None`.
     fn scan<'a>(&'a self, slot: FamilySlot, from: &[u8], to: Option<&[u8]>) -> PairIter<'a>;
+    /// Iterates over the pairs with `from <= key < to` in ascending order. Each call of the iterator adds the number of
+    /// deleted keys that it stepped over to `tombstones`.
+    fn scan_counting<'a>(
+        &'a self,
+        slot: FamilySlot,
+        from: &'a [u8],
+        to: &[u8],
+        tombstones: &'a Cell<u64>,
+    ) -> PairIter<'a>;
     /// Iterates over all pairs in ascending order to detect corruption: checksums are verified and no cache is filled.
     fn scrub(&self, slot: FamilySlot) -> PairIter<'_> {
         self.scan(slot, &[], None)

@@ -1,8 +1,10 @@
 //! An in-memory disk for the simulation, which loses unsynced writes in a crash (docs/internals/store.md, rule 16).
 
+use std::cell::Cell;
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
 use std::io;
+use std::iter::from_fn;
 use std::ops::Bound;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -11,6 +13,7 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 
 use super::engine::{Durability, Engine, EngineBatch, EngineReader, EngineSnapshot, FamilySlot, PairIter, RawPair};
+use super::range_read::MIN_TOMBSTONES;
 
 mod volume;
 
@@ -176,6 +179,21 @@ impl EngineSnapshot for FakeSnapshot {
 
     fn scan<'a>(&'a self, slot: FamilySlot, from: &[u8], to: Option<&[u8]>) -> PairIter<'a> {
         Box::new(range(self.family(slot), from, to).map(|pair| Ok(to_raw_pair(pair))))
+    }
+
+    /// Reports many tombstones at both ends of each scan, so that simulations exercise the cache of empty ranges.
+    fn scan_counting<'a>(
+        &'a self,
+        slot: FamilySlot,
+        from: &'a [u8],
+        to: &[u8],
+        tombstones: &'a Cell<u64>,
+    ) -> PairIter<'a> {
+        let add_tombstones = move || {
+            tombstones.update(|count| count + MIN_TOMBSTONES);
+            None
+        };
+        Box::new(from_fn(add_tombstones).chain(self.scan(slot, from, Some(to))).chain(from_fn(add_tombstones)))
     }
 }
 

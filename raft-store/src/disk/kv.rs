@@ -10,8 +10,11 @@ use raft_store_core::recent_writes::RecentWrites;
 use raft_store_core::{Keyspace, KvError, ReadKv, Revision, TableId};
 
 use super::database::{CachedPosition, Database, Generation};
+use super::empty_ranges::EmptyRangeCache;
 use super::engine::{EngineSnapshot, FamilySlot, PairIter, RawPair};
-use super::record_cache::{RecordCache, RecordCacheStats};
+use super::range_read::RangeReader;
+use super::read_stats::ReadStats;
+use super::record_cache::RecordCache;
 use crate::fatal_error::FatalErrorSink;
 
 /// A consistent view of the column families of one generation.
@@ -23,18 +26,19 @@ pub(crate) struct StateView<'a> {
     cache: Option<SnapshotCache<'a>>,
 }
 
-/// The in-memory records of which keys of a generation were written.
+/// What is kept in memory about the keys of a generation, and updated before each batch is written.
 #[derive(Debug, Default)]
 pub(crate) struct WriteTrackers {
     changed_keys: ChangedKeys,
     recent_writes: RecentWrites,
+    empty_ranges: EmptyRangeCache,
 }
 
 /// Cached values of a snapshot, which avoid database reads.
 struct SnapshotCache<'a> {
     values: Arc<RecordCache>,
     write_trackers: Arc<WriteTrackers>,
-    stats: &'a RecordCacheStats,
+    stats: &'a ReadStats,
     /// The encoded apply position, which every view reads first.
     position: Vec<u8>,
     /// The snapshot's revision.
@@ -73,7 +77,7 @@ impl<'a> SnapshotCache<'a> {
             let revision = ApplyPosition::parse_applied_index(&position)?.0;
             let values = Arc::clone(&generation.cache);
             let write_trackers = Arc::clone(&generation.write_trackers);
-            Some(Self { values, write_trackers, stats: &database.cache_stats, position, revision })
+            Some(Self { values, write_trackers, stats: &database.read_stats, position, revision })
         }))
     }
 }
@@ -144,18 +148,23 @@ impl ReadKv for StateView<'_> {
             return Ok(Some(cached.position.clone()));
         }
         if let Some(value) = cached.values.get(key, cached.revision) {
-            cached.stats.hits.inc();
+            cached.stats.cache_hits.inc();
             return Ok(value);
         }
-        cached.stats.misses.inc();
+        cached.stats.cache_misses.inc();
         let value = read()?;
         cached.values.insert(key, value.as_deref(), cached.revision);
         Ok(value)
     }
 
     fn range(&self, space: Keyspace, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<KvPair>, KvError> {
-        if from >= to {
+        if from >= to || limit == 0 {
             return Ok(Vec::new());
+        }
+        if let (Some(SnapshotCache { write_trackers, stats, revision, .. }), Keyspace::State) = (&self.cache, space) {
+            let empty_ranges = &write_trackers.empty_ranges;
+            let reader = RangeReader { snapshot: &*self.snapshot, revision: *revision, empty_ranges, stats };
+            return reader.read(from, to, limit).map_err(|error| self.report_read_error(&error));
         }
         let pairs = self.snapshot.scan(family_slot(space), from, Some(to)).take(limit);
         let to_vec_pair = |(key, value): RawPair| (key.into_vec(), value.into_vec());
@@ -200,6 +209,7 @@ impl Kv for Database {
         invalidate_cache(&generation.cache, &batch);
         generation.write_trackers.changed_keys.record_batch(&batch);
         generation.write_trackers.recent_writes.record_batch(&batch);
+        generation.write_trackers.empty_ranges.record_batch(&batch);
         let mut out = self.engine.batch(generation.families()).map_err(to_kv_error)?;
         for write in batch.writes {
             match write {

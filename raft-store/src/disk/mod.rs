@@ -2,6 +2,9 @@
 //! of what was written (docs/internals/store.md, rule 15).
 
 mod database;
+mod empty_ranges;
+#[cfg(test)]
+mod empty_ranges_test;
 mod engine;
 #[cfg(test)]
 mod engine_test;
@@ -17,6 +20,8 @@ mod log_test;
 mod monitor;
 mod new_log;
 mod open_failure;
+mod range_read;
+mod read_stats;
 mod record_cache;
 mod rewrite;
 mod rocks;
@@ -42,7 +47,7 @@ pub(crate) use log::LogStore;
 pub(crate) use monitor::DiskMonitor;
 pub use monitor::Watermarks;
 pub(crate) use open_failure::{OpenFailure, classify_open_error, is_disk_error};
-pub(crate) use record_cache::RecordCacheStats;
+pub(crate) use read_stats::ReadStats;
 pub(crate) use sentinel::Sentinel;
 pub use sentinel::SentinelError;
 pub(crate) use sync::{SyncStats, SyncThread};

@@ -13,8 +13,6 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use prometheus::IntCounter;
-use prometheus::core::Collector;
 use quick_cache::Weighter;
 use quick_cache::sync::{Cache, DefaultLifecycle};
 
@@ -45,30 +43,6 @@ struct ByteWeighter;
 impl Weighter<Box<[u8]>, CachedValue> for ByteWeighter {
     fn weight(&self, key: &Box<[u8]>, cached: &CachedValue) -> u64 {
         (key.len() + cached.value.as_ref().map_or(0, |value| value.len()) + ENTRY_OVERHEAD) as u64
-    }
-}
-
-/// Cache hit and miss counters.
-#[derive(Clone)]
-pub(crate) struct RecordCacheStats {
-    pub(crate) hits: IntCounter,
-    pub(crate) misses: IntCounter,
-}
-
-impl RecordCacheStats {
-    pub(crate) fn new() -> prometheus::Result<Self> {
-        let counter = |name: &str, help: &str| IntCounter::new(name, help);
-        Ok(Self {
-            hits: counter("woad_record_cache_hits_total", "Point reads served from the record cache.")?,
-            misses: counter(
-                "woad_record_cache_misses_total",
-                "Point reads that missed the record cache and were served by RocksDB.",
-            )?,
-        })
-    }
-
-    pub(crate) fn collectors(&self) -> Vec<Box<dyn Collector>> {
-        vec![Box::new(self.hits.clone()), Box::new(self.misses.clone())]
     }
 }
 

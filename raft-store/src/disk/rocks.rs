@@ -1,5 +1,6 @@
 //! RocksDB as an [`Engine`]: options, handles, batches.
 
+use std::cell::Cell;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -9,7 +10,7 @@ use rocksdb::checkpoint::Checkpoint;
 use rocksdb::{
     BlockBasedIndexType, BlockBasedOptions, BoundColumnFamily, Cache, ColumnFamilyDescriptor, DBCompressionType,
     DBRecoveryMode, DBWithThreadMode, Direction, IngestExternalFileOptions, IteratorMode, LogLevel, LruCacheOptions,
-    MultiThreaded, Options, ReadOptions, SnapshotWithThreadMode, WriteBatch, WriteOptions,
+    MultiThreaded, Options, PerfContext, PerfMetric, ReadOptions, SnapshotWithThreadMode, WriteBatch, WriteOptions,
 };
 
 use super::engine::{Durability, Engine, EngineBatch, EngineReader, EngineSnapshot, FamilySlot, PairIter, RawPair};
@@ -205,6 +206,34 @@ impl EngineSnapshot for RocksSnapshot<'_> {
         let mode = IteratorMode::From(from, Direction::Forward);
         let pairs = self.snapshot.iterator_cf_opt(self.families.get(slot), bounded_read_options(to), mode);
         Box::new(pairs.map(|pair| pair.map_err(io_error)))
+    }
+
+    /// Uses a raw iterator, because the ordinary one reads a pair ahead, over all the tombstones behind a full page.
+    fn scan_counting<'a>(
+        &'a self,
+        slot: FamilySlot,
+        from: &'a [u8],
+        to: &[u8],
+        tombstones: &'a Cell<u64>,
+    ) -> PairIter<'a> {
+        let mut iterator = self.snapshot.raw_iterator_cf_opt(self.families.get(slot), bounded_read_options(Some(to)));
+        let mut seek_key = Some(from);
+        // The counter belongs to this thread, and RocksDB maintains it by default.
+        let perf_context = PerfContext::default();
+        let read_counter = move || perf_context.metric(PerfMetric::InternalDeleteSkippedCount);
+        Box::new(std::iter::from_fn(move || {
+            let earlier_count = read_counter();
+            match seek_key.take() {
+                Some(key) => iterator.seek(key),
+                None if iterator.valid() => iterator.next(),
+                None => return None,
+            }
+            tombstones.update(|count| count + read_counter().saturating_sub(earlier_count));
+            match iterator.item() {
+                Some((key, value)) => Some(Ok((key.into(), value.into()))),
+                None => iterator.status().err().map(|error| Err(io_error(error))),
+            }
+        }))
     }
 
     fn scrub(&self, slot: FamilySlot) -> PairIter<'_> {

@@ -184,7 +184,7 @@ pub fn describe_metrics() -> prometheus::Result<Vec<Box<dyn Collector>>> {
     collectors.push(super::PeerFailureCounter::new()?.collector());
     collectors.extend(crate::machine::ApplyStats::new()?.collectors());
     collectors.extend(crate::disk::SyncStats::new()?.collectors());
-    collectors.extend(crate::disk::RecordCacheStats::new()?.collectors());
+    collectors.extend(crate::disk::ReadStats::new()?.collectors());
     collectors.extend(crate::agreement::AgreementMetrics::new()?.collectors());
     collectors.push(Box::new(super::StoreCollector::detached()?));
     Ok(collectors)
