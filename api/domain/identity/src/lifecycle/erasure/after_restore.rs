@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use super::fingerprint::{FingerprintHasher, UserFingerprint};
 use super::record::{ErasedUser, ErasedUsers, UserTraces};
+use super::restored_emails::RestoredEmails;
 use super::start::build_record;
 use crate::RecordKey as _;
 use crate::access::Caller;
@@ -25,6 +26,10 @@ pub struct ReappliedErasure {
     erasure_record: StoredRecord<ErasedUsers>,
     /// The user's ID, if they are known at the restore point.
     user_id: Option<UserId>,
+    /// The email addresses in the restore point's records that match the user's fingerprints.
+    restored_emails: Vec<String>,
+    /// Those of the user's email addresses with which another user was applying at the restore point.
+    applicant_emails: Vec<String>,
 }
 
 /// Lists the users who are erased in the latest state but not at the restore point. Both states have the same secret,
@@ -45,13 +50,32 @@ pub fn list_erased_since(
         if restore_point.get::<ErasedUsers>(&erasure_record.key)?.is_none()
             && let Ok(fingerprint) = erasure_record.row.id_fingerprint.as_slice().try_into()
         {
-            pending.insert(fingerprint, ReappliedErasure { erasure_record, user_id: None });
+            pending.insert(
+                fingerprint,
+                ReappliedErasure {
+                    erasure_record,
+                    user_id: None,
+                    restored_emails: Vec::new(),
+                    applicant_emails: Vec::new(),
+                },
+            );
         }
     }
     if pending.is_empty() {
         return Ok(Vec::new());
     }
     let hasher = FingerprintHasher::load(last, realm)?;
+    let fingerprints = pending.values().flat_map(|reapplied| &reapplied.erasure_record.row.fingerprints);
+    let restored_emails = RestoredEmails::find(restore_point, realm, &hasher, fingerprints)?;
+    for reapplied in pending.values_mut() {
+        let ErasedUser { fingerprints, traces, .. } = &reapplied.erasure_record.row;
+        reapplied.restored_emails = restored_emails.list(fingerprints);
+        for address in traces.as_ref().map_or(&reapplied.restored_emails, |unfinished| &unfinished.emails) {
+            if has_other_applicant(restore_point, last, realm, address)? {
+                reapplied.applicant_emails.push(address.clone());
+            }
+        }
+    }
     let mut after = None;
     let mut match_user = |id: UserId| -> Result<(), AbortError> {
         let Some(reapplied) = pending.get_mut(&hasher.hash_id(id)) else { return Ok(()) };
@@ -85,16 +109,34 @@ pub fn list_erased_since(
     Ok(pending.into_values().collect())
 }
 
+/// Whether an open registration request at the restore point has this address, and led to a user who still exists.
+fn has_other_applicant(
+    restore_point: &View<'_>,
+    last: &View<'_>,
+    realm: &RealmId,
+    address: &str,
+) -> Result<bool, AbortError> {
+    for request in registration::list_by_email(restore_point, realm, address)? {
+        if request.row.status().is_ok_and(RequestStatus::is_open)
+            && user::get(last, realm, request.row.account()?)?.is_some()
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
 /// Keeps an erasure from removing a name or email address that belonged to another user at the restore point, and that
 /// user's registration requests.
 fn spare_restored_users(read: &impl Read, realm: &RealmId, mut traces: UserTraces) -> Result<UserTraces, AbortError> {
     for address in &traces.emails {
-        if user::find_by_email(read, realm, address)?.iter().all(|account| traces.id == account.id().0) {
-            continue;
-        }
-        if !traces.shared_emails.contains(address) {
+        if !traces.shared_emails.contains(address)
+            && user::find_by_email(read, realm, address)?.iter().any(|account| traces.id != account.id().0)
+        {
             traces.shared_emails.push(address.clone());
         }
+    }
+    for address in &traces.shared_emails {
         for request in registration::list_by_email(read, realm, address)? {
             if request.row.account != traces.id {
                 traces.registration_requests.retain(|request_id| *request_id != request.id().0);
@@ -144,14 +186,39 @@ fn add_later_traces(traces: &mut UserTraces, later: UserTraces) {
     }
 }
 
-/// Collects the identifiers of a user who is known at the restore point, and adds those that an unfinished erasure has
-/// found since.
+/// Returns the identifiers that the user had at the erasure, as far as they are known. An unfinished erasure has all of
+/// them. Of a completed one, only the email addresses that the restored records have can be recognised.
+fn load_later_traces(tx: &Tx<'_>, reapplied: &ReappliedErasure) -> Result<Option<UserTraces>, AbortError> {
+    let (realm, pseudonym) = &reapplied.erasure_record.key;
+    let mut traces = match &reapplied.erasure_record.row.traces {
+        Some(unfinished) => unfinished.clone(),
+        None if reapplied.restored_emails.is_empty() => return Ok(None),
+        None => {
+            // A user who is unknown at the restore point has no ID to search for, so one that appears nowhere is used.
+            let id = reapplied.user_id.map_or_else(|| pseudonym.0.map(|byte| !byte), |id| id.0);
+            UserTraces { id: id.to_vec(), emails: reapplied.restored_emails.clone(), ..UserTraces::default() }
+        }
+    };
+    traces.shared_emails.extend(reapplied.applicant_emails.iter().cloned());
+    let mut traces = spare_restored_users(tx, realm, traces)?;
+    for address in traces.emails.iter().filter(|address| !traces.shared_emails.contains(address)) {
+        for request in registration::list_by_email(tx, realm, address)? {
+            let request_id = request.id().0.to_vec();
+            if !traces.registration_requests.contains(&request_id) {
+                traces.registration_requests.push(request_id);
+            }
+        }
+    }
+    Ok(Some(traces))
+}
+
+/// Collects the identifiers of a user who is known at the restore point, and adds those that they had at the erasure.
 fn collect_traces(
     tx: &Tx<'_>,
     realm: &RealmId,
     id: UserId,
     account: Option<&User>,
-    unfinished: Option<&UserTraces>,
+    later: Option<UserTraces>,
 ) -> Result<Option<UserTraces>, AbortError> {
     let Some(mut traces) = build_record(tx, realm, id, account.unwrap_or(&User::default()))?.traces else {
         return Ok(None);
@@ -162,8 +229,8 @@ fn collect_traces(
             .extend(registration::list_by_account(tx, realm, id)?.into_iter().map(|request| request.row.email));
         traces = spare_restored_users(tx, realm, traces)?;
     }
-    if let Some(unfinished) = unfinished {
-        add_later_traces(&mut traces, spare_restored_users(tx, realm, unfinished.clone())?);
+    if let Some(later) = later {
+        add_later_traces(&mut traces, later);
     }
     Ok(Some(traces))
 }
@@ -179,15 +246,17 @@ pub fn erase_again(tx: &mut Tx<'_>, reapplied: &ReappliedErasure) -> Result<(), 
     let account = reapplied.user_id.map(|id| user::get(tx, realm, id)).transpose()?.flatten();
     // A state from before the last upgrade cannot record erasures, so the user is only deleted there.
     if tx.level() >= ErasedUsers::SINCE {
-        let traces = match reapplied.user_id {
+        let later = load_later_traces(tx, reapplied)?;
+        let (traces, removed) = match reapplied.user_id {
+            // The user's records are back, and are counted again.
             Some(id) => {
-                collect_traces(tx, realm, id, account.as_ref().map(|account| &account.row), record.traces.as_ref())?
+                (collect_traces(tx, realm, id, account.as_ref().map(|account| &account.row), later)?, Vec::new())
             }
             // An unfinished erasure continues, because the restore of a single realm keeps the audit log.
-            None => record.traces.clone().map(|traces| spare_restored_users(tx, realm, traces)).transpose()?,
+            None => (later, record.removed.clone()),
         };
         let done_ms = if traces.is_some() { 0 } else { record.done_ms.max(record.erased_ms) };
-        let row = ErasedUser { traces, done_ms, removed: Vec::new(), ..record.clone() };
+        let row = ErasedUser { done_ms, removed, traces, ..record.clone() };
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<ErasedUsers>(reapplied.erasure_record.key.clone(), row)?;
     }

@@ -11,7 +11,8 @@ use crate::authentication::session::testing::{create_user, set_active};
 use crate::authentication::signin::testing::HOME_IP;
 use crate::clients::client::{Client, Clients};
 use crate::events::{audit, event};
-use crate::ids::{RequestId, UserId};
+use crate::ids::{InvitationId, RequestId, UserId};
+use crate::lifecycle::invitation::{Invitation, Invitations};
 use crate::lifecycle::registration::{RegistrationRequest, RegistrationRequests, RequestStatus};
 use crate::restore::testing::{begin_restore, find_revocations, fork_restore_point};
 use crate::restore::{RevocationKind, RevocationTarget};
@@ -113,10 +114,17 @@ fn an_interrupted_erasure_removes_a_later_user_name_unless_a_restored_user_has_i
     assert_eq!(authors_after_interrupted_erasure("bert"), json!([pseudonym, "bert"]));
 }
 
-/// Changes the email addresses of Bert and Mira after the restore point, erases Mira, restores before the job has run,
-/// and completes the erasure. Before the restore point, a client has `mira_email` as its contact, and Bert has
+/// How far an erasure has got when a restore begins.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum ErasureState {
+    Started,
+    Completed,
+}
+
+/// Changes the email addresses of Bert and Mira after the restore point, erases Mira, restores before or after the job
+/// has run, and completes the erasure. Before the restore point, a client has `mira_email` as its contact, and Bert has
 /// registered. Returns whether the contact remains, and whether Bert's registration request counted as Mira's.
-fn interrupt_erasure_after_email_changes(bert_email: &str, mira_email: &str) -> (bool, bool) {
+fn restore_after_email_changes(bert_email: &str, mira_email: &str, state: ErasureState) -> (bool, bool) {
     let fixture = TestRealm::new();
     create_user(&fixture, MIRA, "mvogt", None);
     create_user(&fixture, BERT, "bert", None);
@@ -138,6 +146,9 @@ fn interrupt_erasure_after_email_changes(bert_email: &str, mira_email: &str) -> 
         });
     }
     fixture.transact(|tx| erase(tx, &vo(), MIRA, PSEUDONYM, &root())).unwrap();
+    if state == ErasureState::Completed {
+        run_erasure_job(&fixture);
+    }
     let new = restore_and_erase_again(&before, &fixture);
     let erasure = new.store.with_view(|view| view.get::<ErasedUsers>(&(vo(), PSEUDONYM))).unwrap().unwrap();
     let has_request = erasure.row.traces.unwrap().registration_requests.contains(&request_id.0.to_vec());
@@ -147,23 +158,91 @@ fn interrupt_erasure_after_email_changes(bert_email: &str, mira_email: &str) -> 
 }
 
 #[test]
-fn an_interrupted_erasure_removes_a_later_email_address() {
+fn a_reapplied_erasure_removes_a_later_email_address() {
     for (bert_email, mira_email) in [
         ("albert@example.org", "mlund@example.org"),
         // Only Mira had this address at the restore point.
         ("mvogt@example.org", "mvogt@example.org"),
         ("mvogt@example.org", "MVogt@example.org"),
     ] {
-        assert_eq!(interrupt_erasure_after_email_changes(bert_email, mira_email), (false, false), "{mira_email}");
+        for state in [ErasureState::Started, ErasureState::Completed] {
+            assert_eq!(
+                restore_after_email_changes(bert_email, mira_email, state),
+                (false, false),
+                "{mira_email}, {state:?}"
+            );
+        }
     }
 }
 
 #[test]
-fn an_interrupted_erasure_spares_a_later_email_address_that_another_user_had() {
+fn a_reapplied_erasure_spares_a_later_email_address_that_another_user_had() {
     for (bert_email, mira_email) in
         [("albert@example.org", "bert@example.org"), ("team@example.org", "team@example.org")]
     {
-        assert_eq!(interrupt_erasure_after_email_changes(bert_email, mira_email), (true, false), "{mira_email}");
+        for state in [ErasureState::Started, ErasureState::Completed] {
+            assert_eq!(
+                restore_after_email_changes(bert_email, mira_email, state),
+                (true, false),
+                "{mira_email}, {state:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn records_with_the_address_of_a_user_who_was_created_and_erased_after_the_backup_are_removed_again() {
+    let fixture = TestRealm::new();
+    fixture.commit(|tx| {
+        for (number, name) in [(1, "anna"), (2, "bert"), (3, "MVogt")] {
+            let (id, email) = ([number; 16], format!("{name}@example.org"));
+            let invitation = Invitation { email: email.clone(), expires_ms: u64::MAX, ..Invitation::default() };
+            tx.put::<Invitations>((vo(), InvitationId(id)), invitation).unwrap().unwrap();
+            let request = RegistrationRequest { email, account: id.to_vec(), ..RegistrationRequest::default() };
+            tx.put::<RegistrationRequests>((vo(), RequestId(id)), request).unwrap().unwrap();
+        }
+    });
+    let before = fork_restore_point(&fixture);
+    create_user(&fixture, MIRA, "mvogt", None);
+    erase_completely(&fixture, MIRA, PSEUDONYM);
+    let new = restore_and_erase_again(&before, &fixture);
+    assert!(new.state_contains(b"MVogt"));
+    let removed = run_erasure_job(&new);
+    assert!(!new.state_contains(b"MVogt") && new.state_contains(b"bert@example.org"));
+    assert!(removed.contains(&("users".to_owned(), 1)), "the first erasure's counts are kept: {removed:?}");
+}
+
+#[test]
+fn a_reapplied_erasure_spares_an_earlier_applicant_and_a_contact_that_equals_the_user_name() {
+    for state in [ErasureState::Started, ErasureState::Completed] {
+        let fixture = TestRealm::new();
+        let (client_key, request_key) = ((vo(), id("srm")), (vo(), RequestId([1; 16])));
+        fixture.commit(|tx| {
+            let client = Client { contacts: vec!["mvogt".to_owned()], ..Client::default() };
+            tx.put::<Clients>(client_key.clone(), client).unwrap().unwrap();
+            let request = RegistrationRequest {
+                email: "mvogt@example.org".to_owned(),
+                account: BERT.0.to_vec(),
+                status: RequestStatus::Confirmed.stored().into(),
+                ..RegistrationRequest::default()
+            };
+            tx.put::<RegistrationRequests>(request_key.clone(), request).unwrap().unwrap();
+        });
+        let before = fork_restore_point(&fixture);
+        create_user(&fixture, BERT, "bert", None);
+        create_user(&fixture, MIRA, "mvogt", None);
+        fixture.transact(|tx| erase(tx, &vo(), MIRA, PSEUDONYM, &root())).unwrap();
+        if state == ErasureState::Completed {
+            run_erasure_job(&fixture);
+        }
+        let new = restore_and_erase_again(&before, &fixture);
+        run_erasure_job(&new);
+        let client = new.store.with_view(|view| view.get::<Clients>(&client_key)).unwrap().unwrap();
+        assert_eq!(client.row.contacts, ["mvogt"], "{state:?}");
+        assert!(
+            new.store.with_view(|view| view.get::<RegistrationRequests>(&request_key)).unwrap().is_some(),
+            "{state:?}"
+        );
     }
 }
 

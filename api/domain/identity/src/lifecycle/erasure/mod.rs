@@ -22,6 +22,7 @@ mod readmit;
 mod recognise;
 mod record;
 mod redact;
+mod restored_emails;
 mod scan;
 mod sets;
 mod start;
