@@ -26,7 +26,7 @@ pub(crate) struct StateView<'a> {
     cache: Option<SnapshotCache<'a>>,
 }
 
-/// What is kept in memory about the keys of a generation, and updated before each batch is written.
+/// The in-memory indexes of the keys of a generation. They are updated before each batch is written.
 #[derive(Debug, Default)]
 pub(crate) struct WriteTrackers {
     changed_keys: ChangedKeys,

@@ -12,7 +12,7 @@ use super::read_stats::ReadStats;
 /// The number of tombstones from which a range is cached. Stepping over fewer costs about as much as a few seeks.
 pub(super) const MIN_TOMBSTONES: u64 = 64;
 
-/// What a read has passed since its last result.
+/// The numbers of tombstones and cached ranges that a read has passed since its last result.
 #[derive(Default)]
 struct Gap {
     tombstones: Cell<u64>,
