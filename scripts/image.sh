@@ -39,7 +39,7 @@ build copy --quiet "$container" "$root" / >/dev/null
 install -d -m 0700 "$storage/data"
 touch -d "@$SOURCE_DATE_EPOCH" "$storage/data"
 build copy --quiet --chown 65532:65532 "$container" "$storage/data" /var/lib/woad >/dev/null
-build config --user 65532:65532 --workingdir /var/lib/woad --volume /var/lib/woad --port 443 --port 7443 \
+build config --user 65532:65532 --workingdir /var/lib/woad --volume /var/lib/woad --port 8443 --port 7443 \
     --entrypoint '["/usr/bin/woad"]' --cmd '' --env PATH=/usr/bin --stop-signal SIGTERM \
     --label org.opencontainers.image.title=woad --label "org.opencontainers.image.version=$version" \
     --label org.opencontainers.image.licenses=Apache-2.0 "$container"

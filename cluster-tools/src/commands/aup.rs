@@ -62,7 +62,7 @@ pub(crate) struct SetAupArgs {
     /// URL at which the AUP is published; an empty value removes it.
     #[arg(long, value_name = "URL")]
     page: Option<String>,
-    /// File with the AUP as plain text, which Woad shows on its own page; - for standard input.
+    /// File with the AUP as Markdown or plain text, which Woad shows on its own page; - for standard input.
     #[arg(long, value_name = "FILE")]
     text_file: Option<PathBuf>,
     /// One-line description of the AUP.

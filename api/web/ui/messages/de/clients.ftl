@@ -222,7 +222,7 @@ clients-saml-transient = Flüchtig
 clients-saml-email = Bestätigte E-Mail-Adresse
 clients-saml-username = Benutzername
 clients-saml-attributes = Attribute
-clients-saml-attributes-hint = Eines je Zeile, mit seinem Claim, etwa memberOf=groups. Leer: uid, mail, displayName, givenName, sn und isMemberOf.
+clients-saml-attributes-hint = Eines je Zeile, mit seinem Claim, etwa memberOf=groups. Leer: uid, mail, displayName, givenName, sn, isMemberOf, eduPersonEntitlement und eduPersonAssurance.
 clients-saml-encrypt = Assertions verschlüsseln
 clients-saml-encrypt-hint = Dann kann nur die Anwendung sie lesen, nicht der Browser, der sie überbringt.
 clients-saml-minimum = Die Anforderung eines Passworts als Minimum behandeln

@@ -222,7 +222,7 @@ clients-saml-transient = Transient
 clients-saml-email = Verified email address
 clients-saml-username = Username
 clients-saml-attributes = Attributes
-clients-saml-attributes-hint = One attribute=claim pair per line, such as memberOf=groups. Leave it empty to send uid, mail, displayName, givenName, sn and isMemberOf.
+clients-saml-attributes-hint = One attribute=claim pair per line, such as memberOf=groups. Leave it empty to send uid, mail, displayName, givenName, sn, isMemberOf, eduPersonEntitlement and eduPersonAssurance.
 clients-saml-encrypt = Encrypt assertions
 clients-saml-encrypt-hint = Then only the application can read them, not the browser that carries them.
 clients-saml-minimum = Treat a request for a password as a minimum

@@ -229,7 +229,7 @@ clients-saml-transient = Transitoire
 clients-saml-email = Adresse e-mail vérifiée
 clients-saml-username = Nom d’utilisateur
 clients-saml-attributes = Attributs
-clients-saml-attributes-hint = Un par ligne, avec son claim, par exemple memberOf=groups. Vide : uid, mail, displayName, givenName, sn et isMemberOf.
+clients-saml-attributes-hint = Un par ligne, avec son claim, par exemple memberOf=groups. Vide : uid, mail, displayName, givenName, sn, isMemberOf, eduPersonEntitlement et eduPersonAssurance.
 clients-saml-encrypt = Chiffrer les assertions
 clients-saml-encrypt-hint = Seule l’application peut alors les lire, pas le navigateur qui les transporte.
 clients-saml-minimum = Traiter la demande d’un mot de passe comme un minimum

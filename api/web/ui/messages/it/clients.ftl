@@ -229,7 +229,7 @@ clients-saml-transient = Transitorio
 clients-saml-email = Indirizzo email verificato
 clients-saml-username = Nome utente
 clients-saml-attributes = Attributi
-clients-saml-attributes-hint = Uno per riga, con il suo claim, ad esempio memberOf=groups. Vuoto: uid, mail, displayName, givenName, sn e isMemberOf.
+clients-saml-attributes-hint = Uno per riga, con il suo claim, ad esempio memberOf=groups. Vuoto: uid, mail, displayName, givenName, sn, isMemberOf, eduPersonEntitlement e eduPersonAssurance.
 clients-saml-encrypt = Cifra le asserzioni
 clients-saml-encrypt-hint = Così può leggerle solo l’applicazione, non il browser che le trasporta.
 clients-saml-minimum = Considera la richiesta di una password come un minimo
