@@ -19,10 +19,18 @@ pub(crate) struct DeleteRealmArgs {
     /// Realm ID.
     id: String,
     /// How long the realm can be recovered before it is purged, up to 365 days.
-    #[arg(long, value_name = "DURATION", default_value = "30d", value_parser = parse_whole_seconds)]
+    #[arg(long, value_name = "DURATION", default_value = "30d", value_parser = parse_keep_for)]
     keep_for: Duration,
     #[command(flatten)]
     confirmation: ConfirmationArgs,
+}
+
+/// Requires a unit, because a number that was meant as days would purge the realm after as many seconds.
+fn parse_keep_for(text: &str) -> Result<Duration, String> {
+    match text.trim().parse::<u64>() {
+        Ok(number) => Err(format!("add a unit, as in {number}d for days")),
+        Err(_) => parse_whole_seconds(text),
+    }
 }
 
 #[derive(Args)]
@@ -87,4 +95,16 @@ pub(super) async fn purge(operator: &OperatorContext, args: PurgeRealmArgs) -> R
         format!("realm {} is being purged; woadctl realm list shows it until it is gone\n", format_cell(realm, "id"))
     };
     operator.call_and_show(ApiCall::new(&PURGE, &[id]), render).await
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn period_before_the_purge_needs_a_unit() {
+        assert_eq!(parse_keep_for("2d"), Ok(Duration::from_hours(48)));
+        assert_eq!(parse_keep_for("30s"), Ok(Duration::from_secs(30)));
+        assert_eq!(parse_keep_for(" 30"), Err("add a unit, as in 30d for days".to_owned()));
+    }
 }
