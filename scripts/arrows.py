@@ -160,7 +160,7 @@ def check_tables(root):
     """Yields a sentence for each line of a protocol's crate that reads or writes a typed table itself, or uses what only the
     domain may: whether the caller may do so is decided in the domain, and api/runtime/http keeps no records but its own."""
     typed = re.compile(
-        r"\.\s*(get|find|all|scan|insert|put|put_blind|delete|touch|marker|epoch|open|seal)::<|\bwoad_identity::unchecked\b"
+        r"\.\s*(get|find|all|scan|insert|put|put_blind|delete|touch|marker|epoch|unseal|seal)::<|\bwoad_identity::unchecked\b"
         r"|\bwoad_authorization::find\b"
     )
     for folder in sorted(Path(root, "api").glob("*/*")):

@@ -25,7 +25,7 @@ pub(crate) async fn run(
     cluster.restart(|site| site.plain_http = false).await?;
     let mut etcd = KvCluster::start_etcd(&dir, ProcessWrapper::default(), cluster.tls.as_ref()).await?;
     let token = introspection::issue_client_token(cluster).await?;
-    introspection::run(cluster, etcd.as_ref(), &token, "client token", report).await?;
+    introspection::run(cluster, etcd.as_ref(), &token, report).await?;
     durable_writes::run(cluster, etcd.as_ref(), PLAN, flush, report).await?;
     if let Some(etcd) = &mut etcd {
         etcd.stop().await?;

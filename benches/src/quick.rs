@@ -157,7 +157,8 @@ async fn compare_with_etcd(
     let mut etcd = KvCluster::start_etcd(&dir.join("three"), ProcessWrapper::default(), None).await?;
     if suites.contains(Suite::Introspection) {
         let token = introspection::issue_client_token(cluster).await?;
-        introspection::run(cluster, etcd.as_ref(), &token, "client token", report).await?;
+        introspection::run(cluster, etcd.as_ref(), &token, report).await?;
+        introspection::run_with_many_tokens(cluster, report).await?;
     }
     for plan in durable_writes::PLANS {
         if suites.contains(Suite::Durable) {
@@ -187,7 +188,8 @@ async fn measure_user_introspection(
     join_groups(admin, realm, user, &GROUPS).await?;
     let token = harness::obtain_tokens(&application, browser).await?.access_token;
     let token_kind = format!("user token ({} groups)", GROUPS.len());
-    introspection::run(cluster, None, &token, &token_kind, report).await?;
+    introspection::compare_with_client_token(cluster, std::slice::from_ref(&token), &format!("a {token_kind}"), report)
+        .await?;
     userinfo::run(cluster, &token, &token_kind, report).await
 }
 

@@ -27,6 +27,11 @@ impl<'a> RepeatWorkload<'a> {
     pub(crate) fn new(requests: &'a [RequestSpec], duration: Duration, needle: &'static str) -> Self {
         Self { requests, position: Cell::new(0), deadline: Instant::now() + duration, needle }
     }
+
+    /// Returns the index of the request that would be sent next.
+    pub(crate) const fn position(&self) -> usize {
+        self.position.get()
+    }
 }
 
 impl Workload for RepeatWorkload<'_> {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use raft_store_core::cluster::ClusterControl;
-use raft_store_core::{Freshness, Read as _, Store, StoreError, StoreRequest, StoreResponse, TxDecision};
+use raft_store_core::{Freshness, Store, StoreError, StoreRequest, StoreResponse, TxDecision};
 use tonic::{Request, Response, Status};
 
 use crate::pairs::{Pair, Pairs};

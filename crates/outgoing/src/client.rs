@@ -4,6 +4,7 @@ use std::future::ready;
 use std::io;
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs as _};
 use std::path::PathBuf;
+use std::pin::Pin;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -26,6 +27,8 @@ use crate::error::FetchError;
 use crate::metadata_file;
 use crate::round_trip::{BodyMode, OutgoingResponse, PreparedRequest, connect, load_client_config, send_request};
 use crate::tls::TlsOverrides;
+
+type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
 /// The only port allowed for HTTPS servers on the public internet.
 const HTTPS_PORT: u16 = 443;
@@ -162,14 +165,14 @@ impl OutgoingClient {
         &self,
         requester: Requester<'_>,
         request: OutgoingRequest<'_>,
-        is_still_wanted: impl Future<Output = bool>,
+        is_still_wanted: impl Future<Output = bool> + Send,
     ) -> Result<OutgoingResponse, FetchError> {
         let OutgoingRequest { method, url, headers, body, max_response_bytes: limit, tls_overrides: trust } = request;
         let url = Url::parse(url).map_err(|_| FetchError::InvalidUrl)?;
         let body_mode = BodyMode::Collect(limit);
         let prepared =
             PreparedRequest { method, url: &url, headers, body, body_mode, is_success: |_| true, tls_overrides: trust };
-        self.send_if(requester, prepared, is_still_wanted).await
+        self.send_if(requester, prepared, Box::pin(is_still_wanted)).await
     }
 
     /// Connects to an identity source for a protocol other than HTTPS. Servers on the public internet must use one of
@@ -228,25 +231,28 @@ impl OutgoingClient {
         requester: Requester<'_>,
         prepared: PreparedRequest<'_>,
     ) -> Result<OutgoingResponse, FetchError> {
-        self.send_if(requester, prepared, ready(true)).await
+        self.send_if(requester, prepared, Box::pin(ready(true))).await
     }
 
-    async fn send_if(
-        &self,
-        requester: Requester<'_>,
-        prepared: PreparedRequest<'_>,
-        is_still_wanted: impl Future<Output = bool>,
-    ) -> Result<OutgoingResponse, FetchError> {
-        let limit = requester.purpose.timeout();
-        let response = timeout(limit, self.exchange(requester, prepared, is_still_wanted)).await;
-        response.unwrap_or_else(|_| Err(FetchError::TimedOut(limit.as_secs())))
+    /// Boxed, so that the HTTP client is compiled here and not in each crate that sends requests (ADR 89).
+    fn send_if<'a>(
+        &'a self,
+        requester: Requester<'a>,
+        prepared: PreparedRequest<'a>,
+        is_still_wanted: BoxFuture<'a, bool>,
+    ) -> BoxFuture<'a, Result<OutgoingResponse, FetchError>> {
+        Box::pin(async move {
+            let limit = requester.purpose.timeout();
+            let response = timeout(limit, self.exchange(requester, prepared, is_still_wanted)).await;
+            response.unwrap_or_else(|_| Err(FetchError::TimedOut(limit.as_secs())))
+        })
     }
 
     async fn exchange(
         &self,
         requester: Requester<'_>,
         prepared: PreparedRequest<'_>,
-        is_still_wanted: impl Future<Output = bool>,
+        is_still_wanted: BoxFuture<'_, bool>,
     ) -> Result<OutgoingResponse, FetchError> {
         let url = prepared.url;
         let has_no_credentials = url.username().is_empty() && url.password().is_none();

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use raft_store_core::{AuditChain, Read as _, StoreError, Tx, TxDecision, View};
+use raft_store_core::{AuditChain, StoreError, Tx, TxDecision, View};
 use tokio::time::Instant;
 use woad_http::idempotency::IdempotencyRecords;
 use woad_identity::events::audit::archive::OpenedPart;

@@ -26,6 +26,7 @@ mod listings;
 mod metrics;
 mod notices;
 mod outbox;
+mod query_cache;
 mod queue_backchannel_logouts;
 mod realm_batches;
 mod realm_gauge;
@@ -141,6 +142,7 @@ pub async fn run(
     let listings_task = tokio::spawn(listings::run(services.clone(), stop.clone()));
     let activity_task = tokio::spawn(last_activity::run(services.clone(), stop.clone()));
     let discard_task = tokio::spawn(realm_purge::discard_buffered_counts(services.clone(), stop.clone()));
+    let cache_task = tokio::spawn(query_cache::run(services.clone(), stop.clone()));
     let node_id = member.control().status().node.0;
     let stats_task = tokio::spawn(usage_stats::run(services.clone(), node_id, stop.clone()));
     let ctx = JobContext {
@@ -153,5 +155,5 @@ pub async fn run(
     runner::run_while_leader(JOBS, || ctx.leadership.is_held(), &ctx).await;
     ctx.dispatcher.drain(DRAIN_TIMEOUT).await;
     recovery_task.abort();
-    drop((listings_task.await, activity_task.await, discard_task.await, stats_task.await));
+    drop((listings_task.await, activity_task.await, discard_task.await, cache_task.await, stats_task.await));
 }

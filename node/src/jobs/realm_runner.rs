@@ -6,7 +6,7 @@ use std::panic::AssertUnwindSafe;
 use std::time::Duration;
 
 use futures::FutureExt as _;
-use raft_store_core::{Freshness, Read as _, Revision, StoreError, View};
+use raft_store_core::{Freshness, Revision, StoreError, View};
 use tokio::time::timeout;
 use tokio_util::task::AbortOnDropHandle;
 use woad_identity::RealmId;

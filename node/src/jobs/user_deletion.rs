@@ -63,7 +63,7 @@ async fn run_step(ctx: &JobContext, realm: &RealmId, id: UserId) -> Result<Purge
 #[cfg(test)]
 mod tests {
     use raft_store_core::memory::MemoryStore;
-    use raft_store_core::{Read, Timestamp, TxDecision};
+    use raft_store_core::{Timestamp, TxDecision};
     use woad_identity::GroupId;
     use woad_identity::users::group::{Membership, Memberships};
     use woad_identity::users::user::{User, Users};

@@ -21,19 +21,22 @@ const MAX_BUFFERED_BYTES: usize = 64 * 1024;
 struct LineBuffer<W> {
     pending: Mutex<Vec<u8>>,
     has_pending: Condvar,
-    out: Mutex<W>,
+    /// The destination, and an empty buffer that takes the place of `pending` so that it does not have to grow again.
+    out: Mutex<(W, Vec<u8>)>,
 }
 
 impl<W: Write> LineBuffer<W> {
     /// Writes the buffered lines. They keep their order, because `out` is locked before they are taken.
     fn flush_pending(&self) -> io::Result<()> {
-        let mut out = self.out.lock();
-        let lines = std::mem::take(&mut *self.pending.lock());
+        let (out, lines) = &mut *self.out.lock();
+        std::mem::swap(lines, &mut self.pending.lock());
         if lines.is_empty() {
             return Ok(());
         }
-        out.write_all(&lines)?;
-        out.flush()
+        let written = out.write_all(lines).and_then(|()| out.flush());
+        lines.clear();
+        lines.shrink_to(2 * MAX_BUFFERED_BYTES);
+        written
     }
 
     /// Appends to the buffer. Returns whether the buffer was empty, so that the background thread must be woken, and
@@ -71,8 +74,11 @@ impl<W: Write + Send + 'static> BufferedWriter<W> {
     /// # Errors
     /// When the thread cannot be spawned.
     pub(super) fn new(out: W) -> io::Result<(Self, FlushGuard)> {
-        let lines =
-            Arc::new(LineBuffer { pending: Mutex::default(), has_pending: Condvar::new(), out: Mutex::new(out) });
+        let lines = Arc::new(LineBuffer {
+            pending: Mutex::default(),
+            has_pending: Condvar::new(),
+            out: Mutex::new((out, Vec::new())),
+        });
         let buffer = Arc::clone(&lines);
         std::thread::Builder::new().name("log".to_owned()).spawn(move || {
             loop {

@@ -1,6 +1,5 @@
 //! A JSON log formatter that writes directly into the buffer. The one in tracing-subscriber builds a map of values for
-//! each span, stores it as text, and parses that text again for each event. The two log lines per token account for an
-//! eighth of the cost of issuing it.
+//! each span, stores it as text, and parses that text again for each event, and every request logs a line.
 
 use std::fmt::{self, Write as _};
 use std::time::SystemTime;
@@ -18,36 +17,35 @@ use super::audit;
 /// Fields with this name prefix have a JSON value, such as a list or an object. The prefix is omitted from the output.
 const JSON_FIELD_PREFIX: &str = "json.";
 
+/// Enough for the line of an issued token, which is then built in one allocation.
+const TYPICAL_LINE_BYTES: usize = 1000;
+
 /// A writer that escapes text for a JSON string (RFC 8259 §7).
-struct JsonEscaper<'a>(&'a mut dyn fmt::Write);
+struct JsonEscaper<'a>(&'a mut String);
 
 impl fmt::Write for JsonEscaper<'_> {
     fn write_str(&mut self, text: &str) -> fmt::Result {
-        let mut rest = text;
-        while let Some(index) = rest.bytes().position(|byte| byte < 0x20 || byte == b'"' || byte == b'\\') {
-            let (unescaped_text, special) = rest.split_at(index);
-            self.0.write_str(unescaped_text)?;
-            let mut chars = special.chars();
-            match chars.next() {
-                Some('\n') => self.0.write_str("\\n")?,
-                Some('\r') => self.0.write_str("\\r")?,
-                Some('\t') => self.0.write_str("\\t")?,
-                Some(ch @ ('"' | '\\')) => {
-                    self.0.write_char('\\')?;
-                    self.0.write_char(ch)?;
-                }
-                Some(ch) => write!(self.0, "\\u{:04x}", u32::from(ch))?,
-                None => {}
-            }
-            rest = chars.as_str();
+        // Without an early exit, the compiler checks many bytes at once.
+        if text.bytes().filter(|byte| matches!(byte, ..0x20 | b'"' | b'\\')).count() == 0 {
+            self.0.push_str(text);
+            return Ok(());
         }
-        self.0.write_str(rest)
+        for ch in text.chars() {
+            match ch {
+                '\n' => self.0.push_str("\\n"),
+                '\r' => self.0.push_str("\\r"),
+                '\t' => self.0.push_str("\\t"),
+                '"' | '\\' => self.0.extend(['\\', ch]),
+                ..' ' => write!(self.0, "\\u{:04x}", u32::from(ch))?,
+                _ => self.0.push(ch),
+            }
+        }
+        Ok(())
     }
 }
 
-/// Writes an RFC 3339 timestamp in UTC with microseconds. Formatting macros take ten times as long, which matters at
-/// two lines per token.
-fn write_time(out: &mut dyn fmt::Write, system_time: SystemTime) -> fmt::Result {
+/// Writes an RFC 3339 timestamp in UTC with microseconds. Formatting macros take ten times as long.
+fn write_time(out: &mut String, system_time: SystemTime) -> fmt::Result {
     let date_time = OffsetDateTime::from(system_time);
     let mut text = *b"0000-00-00T00:00:00.000000Z";
     let mut put = |offset: usize, digits: usize, mut value: u32| {
@@ -80,26 +78,30 @@ impl Visit for MessageVisitor<'_> {
 
 /// Writes the members of a JSON object, without its braces.
 struct JsonMemberWriter<'a> {
-    out: &'a mut dyn fmt::Write,
+    out: &'a mut String,
     first: bool,
     result: fmt::Result,
 }
 
 impl<'a> JsonMemberWriter<'a> {
-    const fn new(out: &'a mut dyn fmt::Write, first: bool) -> Self {
+    const fn new(out: &'a mut String, first: bool) -> Self {
         Self { out, first, result: Ok(()) }
     }
 
-    fn write_member(&mut self, field: &Field, value: impl FnOnce(&mut dyn fmt::Write) -> fmt::Result) {
+    fn write_member(&mut self, field: &Field, value: impl FnOnce(&mut String) -> fmt::Result) {
         if self.result.is_err() {
             return;
         }
-        let comma = if std::mem::replace(&mut self.first, false) { "" } else { "," };
+        if !std::mem::replace(&mut self.first, false) {
+            self.out.push(',');
+        }
         // Field names need no escaping: they are identifiers or our own literals.
         let name = field.name();
         let name = name.strip_prefix("r#").or_else(|| name.strip_prefix(JSON_FIELD_PREFIX)).unwrap_or(name);
-        let started = [comma, "\"", name, "\":"].into_iter().try_for_each(|part| self.out.write_str(part));
-        self.result = started.and_then(|()| value(self.out));
+        self.out.push('"');
+        self.out.push_str(name);
+        self.out.push_str("\":");
+        self.result = value(self.out);
     }
 
     fn write_quoted(&mut self, field: &Field, text: impl FnOnce(&mut JsonEscaper<'_>) -> fmt::Result) {
@@ -159,9 +161,11 @@ pub struct JsonFields;
 impl<'writer> FormatFields<'writer> for JsonFields {
     fn format_fields<R: RecordFields>(&self, mut writer: Writer<'writer>, fields: R) -> fmt::Result {
         let is_first_member = true;
-        let mut members = JsonMemberWriter::new(&mut writer, is_first_member);
+        let mut text = String::with_capacity(TYPICAL_LINE_BYTES);
+        let mut members = JsonMemberWriter::new(&mut text, is_first_member);
         fields.record(&mut members);
-        members.result
+        members.result?;
+        writer.write_str(&text)
     }
 
     fn add_fields(
@@ -170,8 +174,7 @@ impl<'writer> FormatFields<'writer> for JsonFields {
         fields: &tracing::span::Record<'_>,
     ) -> fmt::Result {
         let first = current.fields.is_empty();
-        let mut writer = current.as_writer();
-        let mut members = JsonMemberWriter::new(&mut writer, first);
+        let mut members = JsonMemberWriter::new(&mut current.fields, first);
         fields.record(&mut members);
         members.result
     }
@@ -204,28 +207,26 @@ where
                 metadata.target()
             );
         }
-        writer.write_str("{\"timestamp\":\"")?;
-        write_time(&mut writer, SystemTime::now())?;
-        writer.write_str("\",\"level\":\"")?;
-        writer.write_str(metadata.level().as_str())?;
-        writer.write_char('"')?;
+        let mut line = String::with_capacity(TYPICAL_LINE_BYTES);
+        line.push_str("{\"timestamp\":\"");
+        write_time(&mut line, SystemTime::now())?;
+        line.extend(["\",\"level\":\"", metadata.level().as_str(), "\""]);
         let is_first_member = false;
-        let mut members = JsonMemberWriter::new(&mut writer, is_first_member);
+        let mut members = JsonMemberWriter::new(&mut line, is_first_member);
         event.record(&mut members);
         members.result?;
-        for part in [",\"target\":\"", metadata.target(), "\""] {
-            writer.write_str(part)?;
-        }
+        line.extend([",\"target\":\"", metadata.target(), "\""]);
         let parent = event.parent().and_then(|id| context.span(id)).or_else(|| context.lookup_current());
         if let Some(span) = parent {
-            writer.write_str(",\"span\":{")?;
+            line.push_str(",\"span\":{");
             let extensions = span.extensions();
             if let Some(fields) = extensions.get::<FormattedFields<JsonFields>>().filter(|fields| !fields.is_empty()) {
-                write!(writer, "{fields},")?;
+                line.extend([fields.as_str(), ","]);
             }
-            write!(writer, "\"name\":\"{}\"}}", span.name())?;
+            line.extend(["\"name\":\"", span.name(), "\"}"]);
         }
-        writer.write_str("}\n")
+        line.push_str("}\n");
+        writer.write_str(&line)
     }
 }
 

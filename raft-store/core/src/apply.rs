@@ -3,6 +3,7 @@
 
 use prost::Message;
 
+use crate::abort::AbortError;
 use crate::audit::{self, ChainBase, ChainHead, MAX_PRUNED, StoredEvent};
 use crate::ids::{AttemptId, ClusterLevel, Revision, Timestamp};
 use crate::kv::{Keyspace, KvError, ReadKv};
@@ -11,7 +12,6 @@ use crate::mutant::Mutant;
 use crate::outcomes::Outcomes;
 pub use crate::overlay::Overlay;
 pub use crate::position::{ApplyPosition, POSITION_KEY};
-use crate::read::AbortError;
 use crate::wire::{self, guard, mutation};
 
 /// The verdict on a log entry. The numbers in `encode` are stored on disk.

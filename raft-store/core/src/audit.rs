@@ -8,9 +8,9 @@
 
 use sha2::{Digest, Sha256};
 
+use crate::abort::AbortError;
 use crate::ids::{Revision, Timestamp};
 use crate::layout::KeyKind;
-use crate::read::AbortError;
 
 /// The audit chain that an event belongs to. Each realm has one, and so does the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]

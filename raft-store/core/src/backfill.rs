@@ -3,11 +3,12 @@
 
 use prost::Message;
 
+use crate::abort::{AbortCause, AbortError};
 use crate::ids::{ClusterLevel, IndexId, TableId};
 use crate::key::Key;
 use crate::kv::{Keyspace, prefix_end};
 use crate::layout::{self, RowValue};
-use crate::read::{AbortCause, AbortError, Read};
+use crate::read::Read;
 use crate::row::Row as _;
 use crate::table::{self, Index, IndexEntry, IndexSet, RecordSet, SetAccessPath, Table};
 use crate::tx::Tx;
@@ -63,14 +64,14 @@ pub fn init_cluster_level(tx: &mut Tx<'_>) -> Result<(), AbortError> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_readable<I: Index>(read: &impl Read) -> Result<bool, AbortError> {
+pub fn is_readable<I: Index>(read: &dyn Read) -> Result<bool, AbortError> {
     Ok(read.level() >= I::SINCE
         && (I::SINCE <= <I::Table as Table>::SINCE || is_complete(read, &IndexBackfill::for_index::<I>())?))
 }
 
 /// Fails unless the index covers every record. Sets that are read through an index also need this check.
 pub(crate) fn ensure_index_readable<T: Table>(
-    read: &impl Read,
+    read: &dyn Read,
     index: IndexId,
     name: &'static str,
 ) -> Result<(), AbortError> {
@@ -91,7 +92,7 @@ pub(crate) fn ensure_index_readable<T: Table>(
 }
 
 /// Like [`ensure_index_readable`], for a declared set and the index through which it is read, if any.
-pub(crate) fn ensure_set_readable<S: RecordSet>(read: &impl Read) -> Result<(), AbortError> {
+pub(crate) fn ensure_set_readable<S: RecordSet>(read: &dyn Read) -> Result<(), AbortError> {
     let name = <S::Table as Table>::NAME;
     if read.level() < S::SINCE {
         return Err(AbortCause::LevelTooLow(name).into());
@@ -139,7 +140,7 @@ fn compute_index_entries<I: Index>(key: &[u8], fields: &[u8]) -> Result<Vec<Inde
 ///
 /// # Errors
 /// An [`AbortError`], to be passed on with `?`.
-pub fn is_complete(read: &impl Read, index_backfill: &IndexBackfill) -> Result<bool, AbortError> {
+pub fn is_complete(read: &dyn Read, index_backfill: &IndexBackfill) -> Result<bool, AbortError> {
     let initial_level = read
         .get::<Backfills>(&INITIAL_LEVEL_KEY)?
         .map_or(ClusterLevel::FIRST, |stored| ClusterLevel(stored.row.initial_level));

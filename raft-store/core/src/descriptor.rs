@@ -1,8 +1,8 @@
 //! Type-erased table descriptors, for a store that does not know the tables' types.
 
+use crate::abort::AbortError;
 use crate::ids::{ClusterLevel, TableId};
 use crate::key::Key;
-use crate::read::AbortError;
 use crate::row::Row;
 use crate::table::{IndexSet, Table};
 

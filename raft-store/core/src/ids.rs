@@ -74,6 +74,15 @@ impl Revision {
     /// after it.
     pub const UNCOMMITTED: Self = Self(u64::MAX);
 
+    /// The revisions of incarnation n are between n × 2⁴⁴ and (n + 1) × 2⁴⁴.
+    pub const INCARNATION_SHIFT: u32 = 44;
+
+    /// Returns the incarnation of the cluster that this revision belongs to. Each restore and recovery starts a new one.
+    #[must_use]
+    pub const fn incarnation(self) -> u64 {
+        self.0 >> Self::INCARNATION_SHIFT
+    }
+
     /// Returns whether this is the revision of a commit. Only a committed revision identifies a row's content, so a
     /// cache that is keyed by revision must not store any other.
     #[must_use]
@@ -113,7 +122,10 @@ impl ClusterLevel {
                  certificates, indexes on existing records"
             }
             3 => "scoped roles with an expiry, multi-step sign-ins, messages that survive a change of leader",
-            4 => "outbox budgets by realm and destination, access reviews that can be cancelled or put on hold",
+            4 => {
+                "sign-in rules and hooks, custom claims, deleting and moving realms, the audit archive, outbox budgets \
+                 by realm and destination, access reviews that can be cancelled or put on hold"
+            }
             _ => "features unknown to this version",
         }
     }

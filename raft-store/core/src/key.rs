@@ -3,16 +3,24 @@
 //! A tuple is encoded as the concatenation of its parts, and every part is self-delimiting. The encoding of a tuple's
 //! leading parts is therefore a prefix of the encoding of the whole tuple.
 
-use crate::read::AbortError;
+use crate::abort::AbortError;
 
 /// Terminates a string. Sorts before every escaped or ordinary byte.
 const TERMINATOR: u8 = 0x01;
 /// Follows a literal NUL inside a string.
 const NUL_ESCAPE: u8 = 0xff;
 
+/// Enough for a realm's ID and two UUIDs in text form, so that few keys need a second allocation.
+const TYPICAL_KEY_BYTES: usize = 96;
+
 /// Collects the parts of a key.
-#[derive(Default)]
 pub struct KeyWriter(Vec<u8>);
+
+impl Default for KeyWriter {
+    fn default() -> Self {
+        Self(Vec::with_capacity(TYPICAL_KEY_BYTES))
+    }
+}
 
 impl KeyWriter {
     /// Appends fixed-width bytes unchanged.
@@ -22,9 +30,9 @@ impl KeyWriter {
 
     /// Appends variable-length bytes, escaped and terminated.
     pub fn write_variable(&mut self, bytes: &[u8]) {
-        for byte in bytes {
-            self.0.push(*byte);
-            if *byte == 0 {
+        for part in bytes.split_inclusive(|byte| *byte == 0) {
+            self.0.extend_from_slice(part);
+            if part.ends_with(&[0]) {
                 self.0.push(NUL_ESCAPE);
             }
         }

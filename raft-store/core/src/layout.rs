@@ -3,8 +3,8 @@
 //! A key consists of one kind byte, a two-byte ID and the typed key. Every guarded value starts with its revision, so
 //! that apply can compare revisions without decoding a row.
 
+use crate::abort::AbortError;
 use crate::ids::{IndexId, MarkerId, Revision, SetId, TableId, Timestamp};
-use crate::read::AbortError;
 
 /// The length of the kind byte and the ID at the start of a key.
 pub const KEY_PREFIX_BYTES: usize = 3;

@@ -5,6 +5,7 @@
 //! (mutations). [`apply`] is the deterministic function that every replica runs on that entry. [`Store`] is the handle
 //! that protocol and domain code use; a [`Backend`] implements it.
 
+mod abort;
 pub mod agreement;
 pub mod apply;
 pub mod audit;
@@ -24,8 +25,10 @@ pub mod mutant;
 pub mod outcomes;
 mod overlay;
 mod position;
+mod raw_read;
 pub mod read;
 pub mod recent_writes;
+mod recorder;
 pub mod row;
 mod sandbox;
 pub mod seal;
@@ -33,10 +36,12 @@ pub mod store;
 pub mod sweep;
 pub mod table;
 pub mod tx;
+mod typed_read;
 pub mod validate_entry;
 pub mod view;
 pub mod wire;
 
+pub use abort::{AbortError, PermissionDenial};
 pub use audit::{AuditChain, EncodedEvent};
 pub use descriptor::TableDescriptor;
 pub use ids::{
@@ -45,7 +50,7 @@ pub use ids::{
 pub use key::{Key, KeyReader, KeyWriter};
 pub use kv::{Batch, Keyspace, Kv, KvError, ReadKv};
 pub use mutant::Mutant;
-pub use read::{AbortError, PermissionDenial, Read};
+pub use read::Read;
 pub use row::Row;
 pub use sandbox::Sandbox;
 pub use seal::{SealedValue, Sealer};
@@ -57,4 +62,4 @@ pub use table::{
     Table, UniqueIndex,
 };
 pub use tx::{EvaluatedTx, RemovalPosition, Tx};
-pub use view::{SealedField, View, WrittenPage, WrittenSince};
+pub use view::{QueryDependencies, SealedField, View, WrittenPage, WrittenSince};

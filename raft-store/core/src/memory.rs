@@ -8,6 +8,7 @@ use parking_lot::Mutex;
 use prost::Message;
 use zeroize::Zeroizing;
 
+use crate::abort::AbortError;
 use crate::apply::{self, ApplyPosition, ApplyVerdict, Overlay};
 use crate::backfill;
 use crate::changed_keys::ChangedKeys;
@@ -15,7 +16,6 @@ use crate::descriptor::TableDescriptor;
 use crate::ids::{AttemptId, ClusterLevel, Revision, TableId, Timestamp};
 use crate::kv::{Batch, Keyspace, Kv, KvError, KvPair, ReadKv, RevisionIndex, WriteOp};
 use crate::outcomes::Outcomes;
-use crate::read::AbortError;
 use crate::recent_writes::RecentWrites;
 use crate::seal::{SealError, SealedValue, Sealer};
 use crate::store::{Backend, BoxFuture, Freshness, StoreError, StoreRequest, StoreResponse, TxDecision, TxFn, ViewFn};

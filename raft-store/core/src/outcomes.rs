@@ -5,11 +5,11 @@ use std::collections::{HashMap, VecDeque};
 
 use prost::Message;
 
+use crate::abort::AbortError;
 use crate::apply::{AppliedEntry, ApplyVerdict, Overlay};
 use crate::ids::{AttemptId, Revision, Timestamp};
 use crate::kv::{Keyspace, ReadKv, WriteOp};
 use crate::limits::{OUTCOME_PURGE_STEP, OUTCOME_RETENTION_MS};
-use crate::read::AbortError;
 use crate::wire::OutcomeRecord;
 
 /// The outcomes of attempts, with the log index of each. They are derived only from the log, so they are the same on

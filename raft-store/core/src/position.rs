@@ -1,8 +1,8 @@
 //! The apply position: the last applied index, the cluster time and the cluster level.
 
+use crate::abort::AbortError;
 use crate::ids::{ClusterLevel, Revision, Timestamp};
 use crate::kv::{Batch, Keyspace, ReadKv, WriteOp};
-use crate::read::AbortError;
 
 /// The key of the position record: the meta record `position` (see [`crate::layout`]).
 pub const POSITION_KEY: [u8; 9] = *b"\0position";

@@ -8,11 +8,12 @@ use std::collections::BTreeSet;
 
 use parking_lot::Mutex;
 
+use crate::abort::AbortError;
 use crate::ids::Revision;
 use crate::kv::{Batch, Keyspace, KvError, ReadKv, RevisionIndex, WriteOp, prefix_end};
 use crate::layout;
 use crate::position::ApplyPosition;
-use crate::read::{AbortError, Read as _};
+use crate::read::Read as _;
 use crate::view::View;
 
 /// Maximum number of keys kept for each table or kind of marker, about 4 MiB.

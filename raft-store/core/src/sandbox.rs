@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use crate::abort::AbortError;
 use crate::apply::{self, ApplyVerdict, Overlay};
 use crate::ids::{AttemptId, Revision};
 use crate::kv::{Keyspace, KvError, KvPair, ReadKv, WriteOp};
 use crate::limits::MAX_DEADLINE_MS;
 use crate::outcomes::Outcomes;
-use crate::read::{AbortError, Read as _};
+use crate::read::Read as _;
 use crate::store::TxDecision;
 use crate::tx::Tx;
 use crate::view::View;
@@ -30,7 +31,9 @@ impl<'a> Sandbox<'a> {
     /// # Errors
     /// When storage fails.
     pub fn view(&self) -> Result<View<'_>, AbortError> {
-        View::open(self, self.base.sealer, self.base.now())
+        let mut view = View::open(self, self.base.sealer, self.base.now())?;
+        view.is_sandbox = true;
+        Ok(view)
     }
 
     /// Runs a transaction, with the limits of a real one.

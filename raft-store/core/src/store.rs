@@ -5,9 +5,9 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::abort::{AbortError, PermissionDenial};
 use crate::ids::{AttemptId, Revision};
 use crate::limits::DEFAULT_DEADLINE;
-use crate::read::{AbortError, PermissionDenial};
 use crate::tx::{EvaluatedTx, Tx};
 use crate::view::View;
 

@@ -2,12 +2,12 @@
 
 use prost::Message;
 
+use crate::abort::AbortError;
 use crate::descriptor::TableDescriptor;
 use crate::ids::{AttemptId, Timestamp};
 use crate::kv::{Keyspace, ReadKv};
 use crate::layout::{self, KeyKind, RowValue};
 use crate::limits::{MAX_ENTRY_BYTES, SWEEP_STEP};
-use crate::read::AbortError;
 use crate::wire::{self, DeleteIf, mutation};
 
 /// Builds the log entry for the next sweep step, which removes at most [`SWEEP_STEP`] expired records. Returns `None`

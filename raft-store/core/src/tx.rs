@@ -14,17 +14,19 @@ pub use partition::RemovalPosition;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::abort::{AbortCause, AbortError};
 use crate::audit::{AuditChain, EncodedEvent};
 use crate::ids::{ClusterLevel, Revision, Timestamp};
 use crate::key::Key;
 use crate::kv::{Keyspace, ReadKv};
 use crate::layout;
 use crate::mutant::Mutant;
-use crate::read::{AbortCause, AbortError, Read};
+use crate::raw_read::RawRecord;
+use crate::read::Read;
 use crate::row::{Row, preserve_unknown_fields};
 use crate::seal::SealedValue;
-use crate::table::{BlindWriteTable, DuplicateKeyError, IndexEntry, IndexSet, Marker, SetList, StoredRecord, Table};
-use crate::view::{RawRecord, View};
+use crate::table::{BlindWriteTable, DuplicateKeyError, IndexEntry, IndexSet, Marker, SetList, Table};
+use crate::view::View;
 use crate::wire;
 
 /// Every key that was read, with its revision (`None`: absent).
@@ -122,22 +124,6 @@ impl<'a> Tx<'a> {
         Ok(raw)
     }
 
-    /// Reads back this transaction's own write at a key.
-    fn read_own_write<T: Table>(
-        &self,
-        pending: &PendingWrite,
-        key: &T::Key,
-    ) -> Result<Option<StoredRecord<T>>, AbortError> {
-        match pending {
-            PendingWrite::Put { fields, expires_at }
-                if expires_at.is_none_or(|expires_at| self.view.now() < expires_at) =>
-            {
-                Ok(Some(StoredRecord::uncommitted(key.clone(), decode::<T>(fields)?)))
-            }
-            PendingWrite::Put { .. } | PendingWrite::Deleted => Ok(None),
-        }
-    }
-
     /// Creates a record.
     ///
     /// # Errors
@@ -172,9 +158,8 @@ impl<'a> Tx<'a> {
         if let Some(old_row) = &old_row {
             T::Indexes::entries(&key, old_row, level, &mut old_entries);
         }
-        let added: Vec<&IndexEntry> = new_entries.iter().filter(|entry| !old_entries.contains(entry)).collect();
         let mut expired = Vec::new();
-        for entry in added.iter().filter(|entry| entry.unique) {
+        for entry in new_entries.iter().filter(|entry| entry.unique && !old_entries.contains(entry)) {
             let Some(owner) = self.find_unique_key_owner(&entry.key)?.filter(|owner| *owner != encoded_key) else {
                 continue;
             };
@@ -187,14 +172,7 @@ impl<'a> Tx<'a> {
         for owner in expired {
             self.delete::<T>(&owner)?;
         }
-        for entry in &old_entries {
-            if !new_entries.contains(entry) {
-                self.index.insert(entry.key.clone(), None);
-            }
-        }
-        for entry in added {
-            self.index.insert(entry.key.clone(), Some(encoded_key.clone()));
-        }
+        self.update_index(&encoded_key, &old_entries, &new_entries);
         self.touch_sets::<T>(&key, old_row.as_ref());
         self.touch_sets::<T>(&key, Some(&row));
         let mut fields = row.encode_fields();
@@ -202,7 +180,7 @@ impl<'a> Tx<'a> {
         if let Some(old) = old.filter(|old| old.live) {
             fields = preserve_unknown_fields::<T::Row>(&old.fields, fields);
         }
-        self.rows.insert(physical, PendingWrite::put::<T>(fields, &row));
+        self.write_row(physical, PendingWrite::put::<T>(fields, &row));
         Ok(Ok(()))
     }
 
@@ -215,7 +193,7 @@ impl<'a> Tx<'a> {
             return Err(AbortCause::LevelTooLow(T::NAME).into());
         }
         let physical = layout::row_key(T::ID, &key.to_bytes());
-        self.rows.insert(physical, PendingWrite::put::<T>(row.encode_fields(), row));
+        self.write_row(physical, PendingWrite::put::<T>(row.encode_fields(), row));
         Ok(())
     }
 
@@ -319,11 +297,9 @@ impl<'a> Tx<'a> {
         let row = decode::<T>(old)?;
         let mut entries = Vec::new();
         T::Indexes::entries(key, &row, self.level(), &mut entries);
-        for entry in entries {
-            self.index.insert(entry.key, None);
-        }
+        self.update_index(&[], &entries, &[]);
         self.touch_sets::<T>(key, Some(&row));
-        self.rows.insert(physical, PendingWrite::Deleted);
+        self.write_row(physical, PendingWrite::Deleted);
         Ok(())
     }
 
@@ -332,7 +308,27 @@ impl<'a> Tx<'a> {
         if let Some(row) = row.filter(|_| !Mutant::EpochUntouched.is_active()) {
             T::Sets::epochs(key, row, self.level(), &mut epochs);
         }
-        self.touched_keys.extend(epochs);
+        self.touch_keys(epochs);
+    }
+
+    // The following methods are not generic, so that they are compiled once and not for each table.
+
+    fn touch_keys(&mut self, keys: Vec<Vec<u8>>) {
+        self.touched_keys.extend(keys);
+    }
+
+    fn write_row(&mut self, physical: Vec<u8>, write: PendingWrite) {
+        self.rows.insert(physical, write);
+    }
+
+    /// Replaces the index entries of the record with this typed key.
+    fn update_index(&mut self, encoded_key: &[u8], old_entries: &[IndexEntry], new_entries: &[IndexEntry]) {
+        for entry in old_entries.iter().filter(|entry| !new_entries.contains(entry)) {
+            self.index.insert(entry.key.clone(), None);
+        }
+        for entry in new_entries.iter().filter(|entry| !old_entries.contains(entry)) {
+            self.index.insert(entry.key.clone(), Some(encoded_key.to_vec()));
+        }
     }
 }
 

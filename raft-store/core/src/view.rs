@@ -1,29 +1,28 @@
 //! Consistent, unguarded reads of the state.
 
+mod dependencies;
+#[cfg(test)]
+mod dependencies_test;
 mod export;
 mod written_since;
 
+pub use dependencies::QueryDependencies;
 pub use export::SealedField;
 pub use written_since::{WrittenPage, WrittenSince};
 
-use std::collections::BTreeSet;
-
-use zeroize::Zeroizing;
-
+use crate::abort::AbortError;
 use crate::apply::ApplyPosition;
 use crate::audit::{self, ChainBase, ChainHead, StoredEvent};
 use crate::backfill;
 use crate::ids::{ClusterLevel, Revision, TableId, Timestamp};
 use crate::key::Key;
 use crate::kv::{Keyspace, KvPair, ReadKv, prefix_end};
-use crate::layout::{self, RowValue};
-use crate::read::{AbortError, Read};
-use crate::row::Row;
-use crate::seal::{SealedValue, Sealer};
-use crate::table::{
-    Index, Marker, RecordSet, SetAccessPath, StoredRecord, Table, UniqueIndex, index_entry_key, is_index_declared,
-    is_set_declared,
-};
+use crate::layout;
+use crate::raw_read::{RawRead, RawRecord, SetKeys, SetLocation, deduplicate};
+use crate::read::Read;
+use crate::recorder::Recorder;
+use crate::seal::Sealer;
+use crate::table::{Index, Marker, SetAccessPath, StoredRecord, Table, index_entry_key, is_index_declared};
 
 /// Reads from one snapshot at one cluster time.
 pub struct View<'a> {
@@ -31,30 +30,12 @@ pub struct View<'a> {
     pub(crate) sealer: &'a dyn Sealer,
     now: Timestamp,
     position: ApplyPosition,
+    /// Set while the dependencies of a query are recorded. `kv` is then the same object.
+    recorder: Option<&'a Recorder<'a>>,
+    pub(crate) is_sandbox: bool,
 }
 
-/// A record as stored. It may have expired.
-pub(crate) struct RawRecord {
-    pub(crate) revision: Revision,
-    pub(crate) expires_at: Option<Timestamp>,
-    pub(crate) fields: Vec<u8>,
-}
-
-impl RawRecord {
-    fn parse(value: &[u8]) -> Result<Self, AbortError> {
-        let parsed = RowValue::parse(value)?;
-        Ok(Self { revision: parsed.revision, expires_at: parsed.expires_at, fields: parsed.fields.to_vec() })
-    }
-
-    pub(crate) fn is_live(&self, now: Timestamp) -> bool {
-        self.expires_at.is_none_or(|expires_at| now < expires_at)
-    }
-
-    pub(crate) fn decode<T: Table>(&self, key: T::Key) -> Result<StoredRecord<T>, AbortError> {
-        let row = T::Row::decode_fields(&self.fields).map_err(|_| AbortError::corrupt(T::NAME))?;
-        Ok(StoredRecord { key, row, revision: self.revision })
-    }
-}
+type PairVisitor<'a> = dyn FnMut(&[u8], Vec<u8>) -> Result<usize, AbortError> + 'a;
 
 impl<'a> View<'a> {
     /// Opens a view. `now` must come from the cluster clock, never from a wall clock.
@@ -63,44 +44,42 @@ impl<'a> View<'a> {
     /// When the apply position cannot be read.
     pub fn open(kv: &'a dyn ReadKv, sealer: &'a dyn Sealer, now: Timestamp) -> Result<Self, AbortError> {
         let position = ApplyPosition::read(kv)?;
-        Ok(Self { kv, sealer, now: now.max(position.clock), position })
+        Ok(Self { kv, sealer, now: now.max(position.clock), position, recorder: None, is_sandbox: false })
     }
 
     /// Returns the apply position, which was read from the snapshot itself.
     #[must_use]
-    pub const fn position(&self) -> ApplyPosition {
+    pub fn position(&self) -> ApplyPosition {
+        self.prevent_reuse();
         self.position
     }
 
+    /// Keeps the result of the running query, if there is one, from being reused.
+    pub(crate) fn prevent_reuse(&self) {
+        if let Some(recorder) = self.recorder {
+            recorder.prevent_reuse();
+        }
+    }
+
     pub(crate) fn get_raw(&self, physical: &[u8]) -> Result<Option<RawRecord>, AbortError> {
-        self.kv.get(Keyspace::State, physical)?.as_deref().map(RawRecord::parse).transpose()
+        self.kv.get(Keyspace::State, physical)?.map(RawRecord::parse).transpose()
+    }
+
+    /// Returns the revision of a record, index entry, epoch or marker.
+    pub(crate) fn get_revision(&self, physical: &[u8]) -> Result<Option<Revision>, AbortError> {
+        Ok(self.kv.get(Keyspace::State, physical)?.as_deref().and_then(layout::parse_revision))
     }
 
     /// Returns the first `limit` stored records or index entries of a set, in key order.
-    pub(crate) fn scan_set<S: RecordSet>(&self, set_prefix: &[u8], limit: usize) -> Result<Vec<KvPair>, AbortError> {
+    pub(crate) fn scan_set(&self, set: &SetLocation, limit: usize) -> Result<Vec<KvPair>, AbortError> {
         // Every write of a member touches the set's epoch, so a set without an epoch is empty. Reading the epoch is
-        // much cheaper than a prefix scan. However, a set that is newer than its table may hold records written before
-        // it had an epoch.
-        let is_as_old_as_table = S::SINCE.0 <= <S::Table as Table>::SINCE.0;
-        if is_as_old_as_table && self.kv.get(Keyspace::State, &layout::epoch_key(S::ID, set_prefix))?.is_none() {
+        // much cheaper than a prefix scan.
+        if self.get_revision(&set.epoch_key)?.is_none() && set.is_as_old_as_table {
             return Ok(Vec::new());
         }
-        let prefix = match S::ACCESS_PATH {
-            SetAccessPath::Primary => layout::row_key(S::Table::ID, set_prefix),
-            SetAccessPath::Index(index) => layout::index_key(index, set_prefix),
-        };
-        Ok(self.kv.range(Keyspace::State, &prefix, &prefix_end(&prefix), limit)?)
-    }
-
-    /// Returns the keys among a set's first `limit` stored pairs, ordered by the table's key or by the set's index.
-    fn list_set_keys<S: RecordSet>(&self, set_prefix: &S::Prefix, limit: usize) -> Result<SetKeys, AbortError> {
-        let pairs = self.scan_set::<S>(&set_prefix.to_bytes(), limit)?.into_iter();
-        let is_complete = pairs.len() < limit;
-        let keys = match S::ACCESS_PATH {
-            SetAccessPath::Primary => pairs.map(|(key, _)| layout::typed_part(&key).to_vec()).collect(),
-            SetAccessPath::Index(_) => deduplicate(pairs.map(|(_, value)| layout::parse_index_target(&value).to_vec())),
-        };
-        Ok(SetKeys { keys, is_complete })
+        // For the same reason, a query depends on the epoch and not on the scan.
+        let snapshot = self.recorder.map_or(self.kv, |recorder| recorder.snapshot);
+        Ok(snapshot.range(Keyspace::State, &set.prefix, &prefix_end(&set.prefix), limit)?)
     }
 
     /// Returns at most `limit` live records of `T` whose key starts with `prefix` and follows the key `after`.
@@ -114,24 +93,42 @@ impl<'a> View<'a> {
         after: Option<&T::Key>,
         limit: usize,
     ) -> Result<Vec<StoredRecord<T>>, AbortError> {
-        let prefix = layout::row_key(T::ID, &prefix.to_bytes());
-        let mut from = prefix.clone();
-        if let Some(after) = after {
-            let mut next = layout::row_key(T::ID, &after.to_bytes());
+        let after = after.map(|after| layout::row_key(T::ID, &after.to_bytes()));
+        let mut out = Vec::new();
+        self.visit_pairs(layout::row_key(T::ID, &prefix.to_bytes()), after, limit, &mut |key, value| {
+            let raw = RawRecord::parse(value)?;
+            if raw.is_live(self.now) {
+                out.push(raw.decode(T::Key::from_bytes(layout::typed_part(key))?)?);
+            }
+            Ok(out.len())
+        })?;
+        Ok(out)
+    }
+
+    /// Passes the pairs under a physical prefix that follow the key `after` to `visit`, which returns the number of
+    /// records that it has collected so far. Stops at `limit` records. Not generic, so that it is compiled only once.
+    fn visit_pairs(
+        &self,
+        prefix: Vec<u8>,
+        after: Option<Vec<u8>>,
+        limit: usize,
+        visit: &mut PairVisitor<'_>,
+    ) -> Result<(), AbortError> {
+        let end = prefix_end(&prefix);
+        let mut from = prefix;
+        if let Some(mut next) = after {
             next.push(0);
             // A cursor from elsewhere, such as another realm, must not move the start back before the prefix.
             from = from.max(next);
         }
-        let end = prefix_end(&prefix);
-        let mut out = Vec::new();
-        while out.len() < limit {
-            let batch_size = (limit - out.len()).clamp(16, 1024);
+        let mut count = 0;
+        while count < limit {
+            let batch_size = (limit - count).clamp(16, 1024);
             let pairs = self.kv.range(Keyspace::State, &from, &end, batch_size)?;
             let is_last_batch = pairs.len() < batch_size;
             for (key, value) in pairs {
-                let raw = RawRecord::parse(&value)?;
-                if raw.is_live(self.now) && out.len() < limit {
-                    out.push(raw.decode(T::Key::from_bytes(layout::typed_part(&key))?)?);
+                if count < limit {
+                    count = visit(&key, value)?;
                 }
                 from = key;
                 from.push(0);
@@ -140,7 +137,7 @@ impl<'a> View<'a> {
                 break;
             }
         }
-        Ok(out)
+        Ok(())
     }
 
     /// Returns every live record under an index prefix, each once, in index order. Unguarded.
@@ -152,9 +149,7 @@ impl<'a> View<'a> {
         backfill::ensure_index_readable::<I::Table>(self, I::ID, I::NAME)?;
         let entries = self.kv.prefix(Keyspace::State, &layout::index_key(I::ID, &prefix.to_bytes()))?;
         let mut out = Vec::with_capacity(entries.len());
-        for encoded_key in
-            deduplicate(entries.into_iter().map(|(_, value)| layout::parse_index_target(&value).to_vec()))
-        {
+        for encoded_key in list_index_targets(entries) {
             out.extend(self.get::<I::Table>(&<I::Table as Table>::Key::from_bytes(&encoded_key)?)?);
         }
         Ok(out)
@@ -174,35 +169,12 @@ impl<'a> View<'a> {
     ) -> Result<Vec<StoredRecord<I::Table>>, AbortError> {
         const { assert!(is_index_declared::<I>(), "not an index of its table") }
         backfill::ensure_index_readable::<I::Table>(self, I::ID, I::NAME)?;
-        let prefix = layout::index_key(I::ID, &prefix.to_bytes());
-        let end = prefix_end(&prefix);
-        let mut from = prefix;
-        if let Some((lookup_key, record)) = after {
-            let mut next = index_entry_key::<I>(lookup_key, record);
-            next.push(0);
-            // A cursor from elsewhere, such as another realm, must not move the start back before the prefix.
-            from = from.max(next);
-        }
+        let after = after.map(|(lookup_key, record)| index_entry_key::<I>(lookup_key, record));
         let mut out = Vec::new();
-        while out.len() < limit {
-            let batch_size = (limit - out.len()).clamp(16, 1024);
-            let pairs = self.kv.range(Keyspace::State, &from, &end, batch_size)?;
-            let is_last_batch = pairs.len() < batch_size;
-            for (key, value) in pairs {
-                if out.len() < limit {
-                    out.extend(
-                        self.get::<I::Table>(&<I::Table as Table>::Key::from_bytes(layout::parse_index_target(
-                            &value,
-                        ))?)?,
-                    );
-                }
-                from = key;
-                from.push(0);
-            }
-            if is_last_batch {
-                break;
-            }
-        }
+        self.visit_pairs(layout::index_key(I::ID, &prefix.to_bytes()), after, limit, &mut |_, value| {
+            out.extend(self.get::<I::Table>(&Key::from_bytes(layout::parse_index_target(&value))?)?);
+            Ok(out.len())
+        })?;
         Ok(out)
     }
 
@@ -297,36 +269,41 @@ impl<'a> View<'a> {
     }
 }
 
-/// The typed keys of a set's first records, without duplicates.
-pub(crate) struct SetKeys {
-    pub(crate) keys: Vec<Vec<u8>>,
-    /// Whether the set has no further records.
-    pub(crate) is_complete: bool,
+/// Returns the typed keys of the records that index entries point to, each once.
+fn list_index_targets(entries: Vec<KvPair>) -> Vec<Vec<u8>> {
+    deduplicate(entries.into_iter().map(|(_, value)| layout::parse_index_target(&value).to_vec()).collect())
 }
 
-/// Loads the first `limit` live records of a set. Some keys may belong to expired or deleted records, so more keys are
-/// listed until there are enough.
-pub(crate) fn load_first<R>(
-    limit: usize,
-    list_keys: impl Fn(usize) -> Result<SetKeys, AbortError>,
-    load: impl Fn(&[u8]) -> Result<Option<R>, AbortError>,
-) -> Result<Vec<R>, AbortError> {
-    let mut count = limit;
-    loop {
-        let SetKeys { keys, is_complete } = list_keys(count)?;
-        let live = keys.iter().filter_map(|key| load(key).transpose());
-        let records: Vec<R> = live.take(limit).collect::<Result<_, _>>()?;
-        if is_complete || records.len() == limit {
-            return Ok(records);
-        }
-        count = count.saturating_mul(4);
+impl RawRead for View<'_> {
+    fn read_record(&self, key: &[u8]) -> Result<Option<RawRecord>, AbortError> {
+        Ok(self.get_raw(key)?.filter(|raw| raw.expires_at.is_none_or(|expires_at| !self.has_passed(expires_at))))
     }
-}
 
-/// Removes duplicates, keeping the first occurrence. A record can have several keys in an index.
-pub(crate) fn deduplicate(keys: impl Iterator<Item = Vec<u8>>) -> Vec<Vec<u8>> {
-    let mut seen_keys = BTreeSet::new();
-    keys.filter(|key| seen_keys.insert(key.clone())).collect()
+    fn read_index_target(&self, key: Vec<u8>) -> Result<Option<Vec<u8>>, AbortError> {
+        Ok(self.kv.get(Keyspace::State, &key)?.map(|value| layout::parse_index_target(&value).to_vec()))
+    }
+
+    fn read_touched(&self, key: Vec<u8>) -> Result<Option<Revision>, AbortError> {
+        self.get_revision(&key)
+    }
+
+    fn list_members(&self, set: &SetLocation, limit: usize) -> Result<SetKeys, AbortError> {
+        let pairs = self.scan_set(set, limit)?;
+        let is_complete = pairs.len() < limit;
+        let keys = match set.access_path {
+            SetAccessPath::Primary => pairs.iter().map(|(key, _)| layout::typed_part(key).to_vec()).collect(),
+            SetAccessPath::Index(_) => list_index_targets(pairs),
+        };
+        Ok(SetKeys { keys, is_complete })
+    }
+
+    fn read_member(&self, set: &SetLocation, key: &[u8]) -> Result<Option<RawRecord>, AbortError> {
+        match self.recorder {
+            // The epoch covers the member, so a query depends only on the member's expiry.
+            Some(recorder) if set.is_as_old_as_table => View { kv: recorder.snapshot, ..*self }.read_record(key),
+            _ => self.read_record(key),
+        }
+    }
 }
 
 impl Read for View<'_> {
@@ -334,62 +311,38 @@ impl Read for View<'_> {
         self
     }
 
-    fn get<T: Table>(&self, key: &T::Key) -> Result<Option<StoredRecord<T>>, AbortError> {
-        let raw = self.get_raw(&layout::row_key(T::ID, &key.to_bytes()))?;
-        raw.filter(|raw| raw.is_live(self.now)).map(|raw| raw.decode(key.clone())).transpose()
-    }
-
-    fn find<U: UniqueIndex>(&self, key: &U::Key) -> Result<Option<StoredRecord<U::Table>>, AbortError> {
-        const { assert!(U::UNIQUE && is_index_declared::<U>(), "not a unique index of its table") }
-        let Some(value) = self.kv.get(Keyspace::State, &layout::index_key(U::ID, &key.to_bytes()))? else {
-            return Ok(None);
-        };
-        let record_key = <U::Table as Table>::Key::from_bytes(layout::parse_index_target(&value))?;
-        self.get::<U::Table>(&record_key)
-    }
-
-    fn first<S: RecordSet>(
-        &self,
-        set_prefix: &S::Prefix,
-        limit: usize,
-    ) -> Result<Vec<StoredRecord<S::Table>>, AbortError> {
-        const { assert!(is_set_declared::<S>(), "not a set of its table") }
-        backfill::ensure_set_readable::<S>(self)?;
-        load_first(
-            limit,
-            |count| self.list_set_keys::<S>(set_prefix, count),
-            |key| self.get::<S::Table>(&<S::Table as Table>::Key::from_bytes(key)?),
-        )
-    }
-
-    fn count_bound<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<usize, AbortError> {
-        const { assert!(is_set_declared::<S>(), "not a set of its table") }
-        backfill::ensure_set_readable::<S>(self)?;
-        Ok(self.list_set_keys::<S>(set_prefix, usize::MAX)?.keys.len())
-    }
-
-    fn epoch<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<Option<Revision>, AbortError> {
-        const { assert!(is_set_declared::<S>(), "not a set of its table") }
-        backfill::ensure_set_readable::<S>(self)?;
-        let value = self.kv.get(Keyspace::State, &layout::epoch_key(S::ID, &set_prefix.to_bytes()))?;
-        Ok(value.as_deref().and_then(layout::parse_revision))
-    }
-
-    fn marker<M: Marker>(&self, key: &M::Key) -> Result<Option<Revision>, AbortError> {
-        let value = self.kv.get(Keyspace::State, &layout::marker_key(M::ID, &key.to_bytes()))?;
-        Ok(value.as_deref().and_then(layout::parse_revision))
-    }
-
-    fn open<T: Table>(&self, key: &T::Key, sealed: &SealedValue) -> Result<Zeroizing<Vec<u8>>, AbortError> {
-        Ok(self.sealer.open(&layout::row_key(T::ID, &key.to_bytes()), sealed)?)
+    fn as_dyn(&self) -> &dyn Read {
+        self
     }
 
     fn now(&self) -> Timestamp {
+        self.prevent_reuse();
         self.now
     }
 
+    fn has_passed(&self, deadline: Timestamp) -> bool {
+        let has_passed = deadline <= self.now;
+        if let Some(recorder) = self.recorder {
+            recorder.record_deadline(deadline, has_passed);
+        }
+        has_passed
+    }
+
     fn revision(&self) -> Revision {
-        self.position.applied
+        self.position().applied
+    }
+
+    fn has_applied(&self, revision: Revision) -> bool {
+        let has_applied = revision <= self.position.applied;
+        match self.recorder {
+            Some(recorder) if has_applied => recorder.record_applied(revision),
+            _ => self.prevent_reuse(),
+        }
+        has_applied
+    }
+
+    fn incarnation(&self) -> u64 {
+        self.position.applied.incarnation()
     }
 
     fn level(&self) -> ClusterLevel {

@@ -84,7 +84,7 @@ pub(crate) fn is_round_start(entry: &wire::TxEntry, applied: &AppliedEntry) -> b
     })
 }
 
-fn load_participant(read: &impl Read, node: u64, voter: bool, round: Revision) -> Result<RoundParticipant, AbortError> {
+fn load_participant(read: &dyn Read, node: u64, voter: bool, round: Revision) -> Result<RoundParticipant, AbortError> {
     let row = read.get::<HashReports>(&node)?.map(|stored| stored.row).filter(|row| row.round == round.0);
     let took_ms = row.as_ref().map_or(0, |row| row.took_ms);
     let hash = row.map(|row| match row.digest.try_into() {
@@ -94,7 +94,7 @@ fn load_participant(read: &impl Read, node: u64, voter: bool, round: Revision) -
     Ok(RoundParticipant { node: NodeId(node), voter, hash, took_ms })
 }
 
-fn load_round(read: &impl Read, stored: &StoredRecord<Rounds>) -> Result<AgreementRound, AbortError> {
+fn load_round(read: &dyn Read, stored: &StoredRecord<Rounds>) -> Result<AgreementRound, AbortError> {
     let row = &stored.row;
     let started_at = Timestamp(row.started_ms);
     let mut participants = Vec::new();
@@ -109,7 +109,7 @@ fn load_round(read: &impl Read, stored: &StoredRecord<Rounds>) -> Result<Agreeme
 }
 
 /// Loads the latest round and the latest agreement. This node's quarantine reason is not part of the replicated state.
-pub(crate) fn load_status(read: &impl Read) -> Result<AgreementStatus, AbortError> {
+pub(crate) fn load_status(read: &dyn Read) -> Result<AgreementStatus, AbortError> {
     let Some(stored) = read.get::<Rounds>(&())? else { return Ok(AgreementStatus::default()) };
     let round = load_round(read, &stored)?;
     let verified = if round.outcome == AgreementOutcome::Agreed {

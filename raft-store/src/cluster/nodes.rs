@@ -104,7 +104,7 @@ fn to_node_record(stored: &StoredRecord<Nodes>) -> Result<NodeRecord, AbortError
 }
 
 /// Lists all nodes, including removed ones.
-pub(crate) fn list_nodes(read: &impl Read) -> Result<Vec<NodeRecord>, AbortError> {
+pub(crate) fn list_nodes(read: &dyn Read) -> Result<Vec<NodeRecord>, AbortError> {
     read.all::<AllNodes>(&())?.iter().map(to_node_record).collect()
 }
 
@@ -142,7 +142,7 @@ pub(crate) fn remove_all_except(tx: &mut Tx<'_>, id: u64, address: &str) -> Resu
 }
 
 /// Returns the IDs of the nodes that are members or are joining.
-pub(crate) fn current_node_ids(read: &impl Read) -> Result<Vec<u64>, AbortError> {
+pub(crate) fn current_node_ids(read: &dyn Read) -> Result<Vec<u64>, AbortError> {
     let nodes = list_nodes(read)?;
     Ok(nodes.into_iter().filter(|node| node.state != NodeState::Removed).map(|node| node.id).collect())
 }

@@ -62,7 +62,8 @@ impl Timeouts {
 
     /// Returns the timeouts of the link between two nodes.
     fn between(membership: &StoredMembership, one: u64, other: u64) -> Self {
-        if is_learner(membership, one) || is_learner(membership, other) { Self::LEARNER } else { Self::VOTER }
+        let has_learner = is_learner(membership, one) || (other != one && is_learner(membership, other));
+        if has_learner { Self::LEARNER } else { Self::VOTER }
     }
 }
 

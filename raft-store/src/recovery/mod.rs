@@ -35,7 +35,7 @@ pub(crate) fn finish_interrupted(options: &NodeOptions) -> Result<(), StartError
 }
 
 /// The revisions of incarnation n are between n × 2⁴⁴ and (n + 1) × 2⁴⁴.
-pub(crate) const INCARNATION_BITS: u32 = 44;
+pub(crate) const INCARNATION_BITS: u32 = raft_store_core::Revision::INCARNATION_SHIFT;
 
 /// Returns the first log index of a cluster that is restored or recovered at the given time. Two independent attempts
 /// choose the same incarnation, so the index also grows with the clock, faster than a log does (ADR 0058).

@@ -83,7 +83,7 @@ pub fn create(tx: &mut Tx<'_>, id: ClusterId, ca: &ClusterCa) -> Result<Result<(
 ///
 /// # Errors
 /// Only an [`AbortError`], which the caller must propagate.
-pub fn get(read: &impl Read) -> Result<Option<ClusterInfo>, AbortError> {
+pub fn get(read: &dyn Read) -> Result<Option<ClusterInfo>, AbortError> {
     let Some(stored) = read.get::<ClusterRecord>(&())? else { return Ok(None) };
     let id = stored.row.cluster_id.parse().map_err(|_| AbortError::corrupt("cluster id"))?;
     Ok(Some(ClusterInfo {
@@ -97,9 +97,9 @@ pub fn get(read: &impl Read) -> Result<Option<ClusterInfo>, AbortError> {
 ///
 /// # Errors
 /// An [`AbortError`] when the node is sealed or the record was tampered with. The caller must propagate it.
-pub fn load_ca(read: &impl Read) -> Result<Option<ClusterCa>, AbortError> {
+pub fn load_ca(read: &dyn Read) -> Result<Option<ClusterCa>, AbortError> {
     let Some(stored) = read.get::<ClusterRecord>(&())? else { return Ok(None) };
-    let key = read.open::<ClusterRecord>(&(), &SealedValue(stored.row.ca_key_sealed))?;
+    let key = read.unseal::<ClusterRecord>(&(), &SealedValue(stored.row.ca_key_sealed))?;
     let certificate = CertificateDer::from(stored.row.ca_certificate);
     ClusterCa::from_parts(certificate, &key).map(Some).map_err(|_| AbortError::corrupt("cluster CA"))
 }
@@ -150,7 +150,7 @@ pub fn reseal(tx: &mut Tx<'_>) -> Result<(), AbortError> {
 ///
 /// # Errors
 /// Only an [`AbortError`], which the caller must propagate.
-pub fn needs_reseal(read: &impl Read, data_key: u32) -> Result<bool, AbortError> {
+pub fn needs_reseal(read: &dyn Read, data_key: u32) -> Result<bool, AbortError> {
     let stored = read.get::<ClusterRecord>(&())?;
     Ok(stored.is_some_and(|stored| sealer::data_key_id(&stored.row.ca_key_sealed) != Some(data_key)))
 }

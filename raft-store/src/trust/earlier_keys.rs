@@ -54,7 +54,7 @@ pub fn list(view: &View<'_>) -> Result<Vec<ClusterKey>, AbortError> {
     let mut rows = view.scan::<EarlierKeys>(&(), None, usize::MAX)?;
     rows.sort_by_key(|stored| std::cmp::Reverse(stored.row.replaced_ms));
     let decrypt = |stored: &raft_store_core::StoredRecord<EarlierKeys>| {
-        let plaintext = view.open::<EarlierKeys>(&stored.key, &SealedValue(stored.row.sealed_key.clone()))?;
+        let plaintext = view.unseal::<EarlierKeys>(&stored.key, &SealedValue(stored.row.sealed_key.clone()))?;
         ClusterKey::from_bytes(&plaintext).ok_or_else(|| AbortError::corrupt("earlier cluster key"))
     };
     rows.iter().map(decrypt).collect()

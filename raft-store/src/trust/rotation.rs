@@ -126,7 +126,7 @@ pub struct RotationInProgressError;
 ///
 /// # Errors
 /// Only an [`AbortError`], which the caller must propagate.
-pub fn find_in_progress(read: &impl Read, target: RotationTarget) -> Result<Option<RotationRow>, AbortError> {
+pub fn find_in_progress(read: &dyn Read, target: RotationTarget) -> Result<Option<RotationRow>, AbortError> {
     Ok(read.get::<Rotations>(&target.key())?.map(|stored| stored.row))
 }
 
@@ -134,7 +134,7 @@ pub fn find_in_progress(read: &impl Read, target: RotationTarget) -> Result<Opti
 ///
 /// # Errors
 /// Only an [`AbortError`], which the caller must propagate.
-pub fn load_confirmation(read: &impl Read, node: u64) -> Result<ConfirmationRow, AbortError> {
+pub fn load_confirmation(read: &dyn Read, node: u64) -> Result<ConfirmationRow, AbortError> {
     Ok(read.get::<Confirmations>(&node)?.map_or_default(|stored| stored.row))
 }
 
@@ -156,7 +156,7 @@ fn has_confirmed(row: &RotationRow, target: RotationTarget, confirmed: &Confirma
 /// # Errors
 /// Only an [`AbortError`], which the caller must propagate.
 pub fn pending_nodes(
-    read: &impl Read,
+    read: &dyn Read,
     target: RotationTarget,
     row: &RotationRow,
     nodes: &[u64],
@@ -174,7 +174,7 @@ pub fn pending_nodes(
 ///
 /// # Errors
 /// Only an [`AbortError`], which the caller must propagate.
-pub fn trusted_cas(read: &impl Read) -> Result<Vec<CertificateDer<'static>>, AbortError> {
+pub fn trusted_cas(read: &dyn Read) -> Result<Vec<CertificateDer<'static>>, AbortError> {
     let Some(record) = cluster_record::get(read)? else { return Ok(Vec::new()) };
     let mut out = vec![record.ca_certificate];
     if let Some(row) = find_in_progress(read, RotationTarget::Ca)? {
@@ -188,15 +188,15 @@ pub fn trusted_cas(read: &impl Read) -> Result<Vec<CertificateDer<'static>>, Abo
 ///
 /// # Errors
 /// An [`AbortError`] when the node is sealed or the record was tampered with. The caller must propagate it.
-pub fn load_issuing_ca(read: &impl Read) -> Result<Option<ClusterCa>, AbortError> {
+pub fn load_issuing_ca(read: &dyn Read) -> Result<Option<ClusterCa>, AbortError> {
     match find_in_progress(read, RotationTarget::Ca)?.filter(|row| row.is_issuing) {
         Some(row) => load_next_ca(read, row).map(Some),
         None => cluster_record::load_ca(read),
     }
 }
 
-fn load_next_ca(read: &impl Read, row: RotationRow) -> Result<ClusterCa, AbortError> {
-    let key = read.open::<Rotations>(&RotationTarget::Ca.key(), &SealedValue(row.ca_key_sealed))?;
+fn load_next_ca(read: &dyn Read, row: RotationRow) -> Result<ClusterCa, AbortError> {
+    let key = read.unseal::<Rotations>(&RotationTarget::Ca.key(), &SealedValue(row.ca_key_sealed))?;
     let certificate = CertificateDer::from(row.ca_certificate);
     ClusterCa::from_parts(certificate, &key).map_err(|_| AbortError::corrupt("next CA"))
 }
@@ -205,7 +205,7 @@ fn load_next_ca(read: &impl Read, row: RotationRow) -> Result<ClusterCa, AbortEr
 ///
 /// # Errors
 /// An [`AbortError`] when the node is sealed or the record was tampered with. The caller must propagate it.
-pub fn load_final_ca(read: &impl Read) -> Result<Option<ClusterCa>, AbortError> {
+pub fn load_final_ca(read: &dyn Read) -> Result<Option<ClusterCa>, AbortError> {
     match find_in_progress(read, RotationTarget::Ca)? {
         Some(row) => load_next_ca(read, row).map(Some),
         None => cluster_record::load_ca(read),

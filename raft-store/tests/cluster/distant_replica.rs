@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use raft_store_core::cluster::JoinOptions;
 use raft_store_core::health::ClusterCondition;
-use raft_store_core::{Freshness, Read as _, Store, StoreError, StoreRequest, StoreResponse};
+use raft_store_core::{Freshness, Store, StoreError, StoreRequest, StoreResponse};
 use tokio::task::block_in_place;
 
 use crate::fixture::{

@@ -9,8 +9,8 @@ use prost::Message;
 use raft_store::{CompactionPolicy, Node, NodeOptions, RecoveryBundle, Watermarks};
 use raft_store_core::cluster::JoinOptions;
 use raft_store_core::{
-    AbortError, Freshness, Index, IndexId, Read, RecordSet, SetAccessPath, SetId, Store, StoreError, StoreRequest,
-    Table, TableId, Timestamp, TxDecision, UniqueIndex,
+    AbortError, Freshness, Index, IndexId, RecordSet, SetAccessPath, SetId, Store, StoreError, StoreRequest, Table,
+    TableId, Timestamp, TxDecision, UniqueIndex,
 };
 use tempfile::TempDir;
 

@@ -12,7 +12,7 @@ use raft_store::proto::{
 };
 use raft_store::trust::{NodeIdentity, PeerTls, WallClock};
 use raft_store_core::cluster::MemberData;
-use raft_store_core::{Freshness, NodeId, Read, StoreRequest, Table, layout, wire};
+use raft_store_core::{Freshness, NodeId, StoreRequest, Table, layout, wire};
 use rustls_pki_types::{CertificateDer, ServerName};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
 use raft_store::{Node, NodeOptions, StartError};
-use raft_store_core::{Freshness, Read as _, StoreRequest, TxDecision};
+use raft_store_core::{Freshness, StoreRequest, TxDecision};
 use tempfile::TempDir;
 
 use crate::fixture::{Items, free_port, new_item, test_options};

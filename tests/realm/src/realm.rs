@@ -204,6 +204,13 @@ impl TestRealm {
         });
     }
 
+    /// Sets the end time of a user of `vo`.
+    pub fn set_user_end_time(&self, id: UserId, end_time_ms: u64) {
+        let stored = self.read_as_system(|reader| reader.user(id)).unwrap();
+        let row = user::User { end_time_ms, ..stored.row };
+        self.commit(|tx| tx.put::<user::Users>(stored.key.clone(), row.clone()).unwrap().unwrap());
+    }
+
     /// Suspends or resumes a user of `vo`.
     pub fn set_user_active(&self, id: UserId, active: bool) {
         self.run_operation(|tx| user::set_status(tx, &vo(), id, active, &Caller::system()));

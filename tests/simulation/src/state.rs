@@ -225,7 +225,7 @@ impl Drop for MembershipChangeGuard {
 /// Performs a new write, and returns whether a linearizable read sees it.
 async fn check_liveness(node: &Node, host_index: usize) -> bool {
     use crate::tables::{Registers, row};
-    use raft_store_core::{Freshness, Read as _, TxDecision};
+    use raft_store_core::{Freshness, TxDecision};
     let request = StoreRequest { id: String::new(), timeout: Duration::from_secs(3) };
     let key = 1_000_000 + host_index as u64;
     let store = node.store();

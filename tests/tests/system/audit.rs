@@ -78,5 +78,9 @@ async fn change_on_a_follower_is_searchable_on_another_node_and_logged_once() ->
     let issued = issued.rfind(|line| line["target"] == "woad::issued").context("no token")?;
     ensure!(issued["@type"] == "AccessTokenIssuedEvent" && issued["subject"] == client.id.as_str(), "{issued}");
     ensure!(issued["scopes"] == json!(["scim:read", "scim:write"]) && issued["header"]["alg"] == "ES256", "{issued}");
+    ensure!(issued["route"] == "/token" && issued["method"] == "POST" && issued["status"] == 200, "{issued}");
+    ensure!(issued["micros"].is_u64() && issued["peer"].is_string(), "{issued}");
+    let request_id = format!("\"request_id\":{}", issued["request_id"]);
+    ensure!(log.matches(&request_id).count() == 1, "the request for a token must have one log line");
     cluster.finish().await
 }

@@ -21,7 +21,7 @@ pub fn truncate_for_error(text: &str) -> String {
 
 /// Checks that the caller has a permission, and that the cluster level supports this crate's tables.
 pub fn authorize<'a>(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &'a RealmId,
     caller: &'a Caller,
     permission: Permission,
@@ -36,7 +36,7 @@ pub fn authorize<'a>(
 
 /// Returns whether the caller has a permission. Not for permissions over a specific user.
 pub fn has_permission(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     caller: &Caller,
     permission: Permission,
@@ -45,7 +45,7 @@ pub fn has_permission(
 }
 
 /// Finds a user by ID or user name.
-pub(crate) fn user(read: &impl Read, realm: &RealmId, text: &str) -> AuthorizationResult<StoredRecord<Users>> {
+pub(crate) fn user(read: &dyn Read, realm: &RealmId, text: &str) -> AuthorizationResult<StoredRecord<Users>> {
     let user = match UserId::parse(trim(text)) {
         Ok(id) => unchecked::user::get(read, realm, id)?,
         Err(_) => unchecked::user::find_by_name(read, realm, trim(text))?,
@@ -54,7 +54,7 @@ pub(crate) fn user(read: &impl Read, realm: &RealmId, text: &str) -> Authorizati
 }
 
 /// Finds a group by ID or full name.
-pub fn group(read: &impl Read, realm: &RealmId, text: &str) -> AuthorizationResult<GroupId> {
+pub fn group(read: &dyn Read, realm: &RealmId, text: &str) -> AuthorizationResult<GroupId> {
     let group = match GroupId::parse(trim(text)) {
         Ok(id) => unchecked::group::get(read, realm, id)?,
         Err(_) => unchecked::group::find_by_full_name(read, realm, trim(text).trim_matches('/'))?,
@@ -63,14 +63,14 @@ pub fn group(read: &impl Read, realm: &RealmId, text: &str) -> AuthorizationResu
 }
 
 /// Finds a client by its ID.
-pub fn client(read: &impl Read, realm: &RealmId, text: &str) -> AuthorizationResult<StoredRecord<Clients>> {
+pub fn client(read: &dyn Read, realm: &RealmId, text: &str) -> AuthorizationResult<StoredRecord<Clients>> {
     let client = ClientId::parse(trim(text)).ok().map(|id| unchecked::client::get(read, realm, &id)).transpose()?;
     Ok(client.flatten().ok_or_else(|| AuthorizationError::ClientNotFound(truncate_for_error(text)))?)
 }
 
 /// Resolves the user or group that a request specifies by ID or name. Requires permission to read the realm.
 pub fn resolve_holder(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user_ref: Option<&str>,
     group_ref: Option<&str>,
@@ -85,7 +85,7 @@ pub fn resolve_holder(
 }
 
 /// Returns a user's user name or a group's full name, or `None` if the holder no longer exists.
-pub(crate) fn holder_name(read: &impl Read, realm: &RealmId, holder: RoleHolder) -> Result<Option<String>, AbortError> {
+pub(crate) fn holder_name(read: &dyn Read, realm: &RealmId, holder: RoleHolder) -> Result<Option<String>, AbortError> {
     match holder {
         RoleHolder::User(id) => Ok(unchecked::user::get(read, realm, id)?.map(|user| user.row.user_name)),
         RoleHolder::Group(id) => unchecked::group::full_name(read, realm, id),

@@ -163,7 +163,7 @@ pub struct OrganisationView {
 }
 
 /// Lists a realm's organisations, ordered by name.
-pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> AuthorizationResult<Vec<OrganisationView>> {
+pub fn list(read: &dyn Read, realm: &RealmId, caller: &Caller) -> AuthorizationResult<Vec<OrganisationView>> {
     find::authorize(read, realm, caller, Permission::ReadRealm)?;
     let mut organisations = Vec::new();
     for stored in read.all::<OrganisationsOfRealm>(realm)? {

@@ -60,7 +60,7 @@ fn delete_record<T: Table>(tx: &mut Tx<'_>, key: &[u8]) -> Result<(), AbortError
 }
 
 fn is_referenced(
-    read: &impl Read,
+    read: &dyn Read,
     StoredRecord { key: (realm, client, name, written), .. }: &StoredRecord<PolicyFiles>,
 ) -> Result<bool, AbortError> {
     let Some(set) = read.get::<PolicySets>(&(realm.clone(), client.clone()))? else { return Ok(false) };
@@ -77,7 +77,7 @@ impl SweepCursor {
     /// Returns the start of a sweep, and the epochs to pass as `swept` once that sweep has finished. Assignments and
     /// policy files are skipped if the epochs are unchanged.
     pub fn start(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         swept: Option<DefinitionEpochs>,
     ) -> Result<(Self, Option<DefinitionEpochs>), AbortError> {
@@ -90,7 +90,7 @@ impl SweepCursor {
     }
 
     /// Examines the next page without changing anything.
-    pub fn examine(&self, read: &impl Read, realm: &RealmId) -> Result<SweepPage, AbortError> {
+    pub fn examine(&self, read: &dyn Read, realm: &RealmId) -> Result<SweepPage, AbortError> {
         match self.table {
             _ if read.level() < ClusterLevel::RELEASE_0_3 => Ok(SweepPage::default()),
             0 => {
@@ -120,7 +120,7 @@ impl SweepCursor {
 
     fn examine_table<T: Table>(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         limit: usize,
         mut is_live: impl FnMut(&StoredRecord<T>) -> Result<bool, AbortError>,
@@ -141,7 +141,7 @@ impl SweepCursor {
     /// Examines provisioned users or groups. Those of an existing subscription are all live, so their rest is skipped.
     fn examine_ledgers<T: Table<Key = (RealmId, String, Id)>, Id: Key + Debug>(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
     ) -> Result<SweepPage, AbortError> {
         let ledgers: Vec<String> = read.all::<SubscriptionsOfRealm>(realm)?.iter().map(provisioning_key).collect();

@@ -117,12 +117,12 @@ pub struct CertificateRequestView {
 
 /// Returns whether the cluster's level supports these requests.
 #[must_use]
-pub fn is_available(read: &impl Read) -> bool {
+pub fn is_available(read: &dyn Read) -> bool {
     read.level() >= CertificateRequests::SINCE
 }
 
 fn resolve(
-    read: &impl Read,
+    read: &dyn Read,
     request: StoredRecord<CertificateRequests>,
 ) -> Result<Option<CertificateRequestView>, AbortError> {
     // A request that was made with a stolen password or token must not outlast the account's recovery.
@@ -134,14 +134,14 @@ fn resolve(
 }
 
 fn resolve_all(
-    read: &impl Read,
+    read: &dyn Read,
     mut requests: Vec<StoredRecord<CertificateRequests>>,
 ) -> Result<Vec<CertificateRequestView>, AbortError> {
     requests.sort_by_key(|request| request.row.created_ms);
     requests.into_iter().filter_map(|request| resolve(read, request).transpose()).collect()
 }
 
-fn load(read: &impl Read, realm: &RealmId, id: RequestId) -> Result<Option<CertificateRequestView>, AbortError> {
+fn load(read: &dyn Read, realm: &RealmId, id: RequestId) -> Result<Option<CertificateRequestView>, AbortError> {
     let stored = if is_available(read) { read.get::<CertificateRequests>(&(realm.clone(), id))? } else { None };
     Ok(stored.map(|request| resolve(read, request)).transpose()?.flatten())
 }
@@ -164,7 +164,7 @@ pub fn list_all(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Result<Vec
 /// # Errors
 /// When storage fails, or the caller may not read the user's account.
 pub fn list_for_user(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: UserId,
     caller: &Caller,
@@ -182,7 +182,7 @@ pub fn list_for_user(
 /// # Errors
 /// When storage fails, or the caller may not read the request.
 pub fn find(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: RequestId,
     caller: &Caller,

@@ -70,7 +70,7 @@ pub struct PendingDeletions {
 
 /// Returns whether the cluster's level supports deletion requests.
 #[must_use]
-pub fn is_available(read: &impl Read) -> bool {
+pub fn is_available(read: &dyn Read) -> bool {
     read.level() >= DeletionRequests::SINCE
 }
 
@@ -79,7 +79,7 @@ pub fn is_available(read: &impl Read) -> bool {
 /// # Errors
 /// When storage fails, or the caller may not read the user's data.
 pub fn get(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: UserId,
     caller: &Caller,

@@ -94,7 +94,7 @@ pub fn request_reset(
 }
 
 /// Finds the user with this user name, or else the users with this email address.
-fn find_users(read: &impl Read, realm: &RealmId, login: &str) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+fn find_users(read: &dyn Read, realm: &RealmId, login: &str) -> Result<Vec<StoredRecord<Users>>, AbortError> {
     match unchecked::user::find_by_name(read, realm, login)? {
         Some(user) => Ok(vec![user]),
         None => unchecked::user::find_by_email(read, realm, login),

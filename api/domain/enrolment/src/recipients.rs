@@ -68,7 +68,7 @@ pub(crate) fn list_administrators(view: &View<'_>, realm: &RealmId) -> Result<Ve
 /// Returns the recipients for these approvers. If all of them are administrators and the realm has a shared mailbox for
 /// requests, the email goes there instead.
 pub(crate) fn approver_recipients(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     approvers: &[StoredRecord<Users>],
 ) -> Result<Vec<EmailRecipient>, AbortError> {
@@ -88,7 +88,7 @@ pub(crate) fn approver_recipients(
 /// # Errors
 /// When storage fails.
 pub fn administrator_recipients(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
 ) -> Result<Vec<EmailRecipient>, AbortError> {
     approver_recipients(read, realm, &list_administrators(read.unguarded(), &realm.key)?)

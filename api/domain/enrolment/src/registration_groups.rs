@@ -19,7 +19,7 @@ pub struct OfferedGroup {
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_offered_groups(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Vec<OfferedGroup>, AbortError> {
+pub fn list_offered_groups(read: &dyn Read, realm: &StoredRecord<Realms>) -> Result<Vec<OfferedGroup>, AbortError> {
     let (groups, _) = realm.row.registration_groups().resolve(read, &realm.key)?;
     let load_offered_group =
         |id| Ok(group::full_name(read, &realm.key, id)?.map(|full_name| OfferedGroup { id, full_name }));

@@ -49,7 +49,7 @@ pub struct DeliveryTarget {
 /// Returns a subscription's cursor, unless the subscription is disabled or backing off. A restored cluster may be a
 /// test copy, so it delivers nothing until an administrator enables the subscription again.
 fn find_ready_cursor(
-    read: &impl Read,
+    read: &dyn Read,
     key: &SubscriptionKey,
 ) -> Result<Option<StoredRecord<DeliveryCursors>>, AbortError> {
     let Some(cursor) = read.get::<DeliveryCursors>(key)? else { return Ok(None) };
@@ -85,7 +85,7 @@ pub fn list_due(
 
 impl DeliveryTarget {
     /// Loads a subscription for delivery. Returns `None` if it is deleted, disabled or backing off.
-    pub fn load(read: &impl Read, key: &SubscriptionKey) -> Result<Option<Self>, AbortError> {
+    pub fn load(read: &dyn Read, key: &SubscriptionKey) -> Result<Option<Self>, AbortError> {
         let (Some(cursor), Some(subscription), Some(realm)) =
             (find_ready_cursor(read, key)?, read.get::<Subscriptions>(key)?, realm::get(read, &key.0)?)
         else {
@@ -112,7 +112,7 @@ impl DeliveryTarget {
 
     /// Returns whether the subscription and its cursor are unchanged since they were loaded: it has not been edited or
     /// deleted, and no other leader has delivered to it.
-    pub fn is_current(&self, read: &impl Read) -> Result<bool, AbortError> {
+    pub fn is_current(&self, read: &dyn Read) -> Result<bool, AbortError> {
         let key = &self.subscription.key;
         Ok(read.get::<DeliveryCursors>(key)?.is_some_and(|cursor| cursor.revision == self.revision)
             && read

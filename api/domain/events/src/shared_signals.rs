@@ -47,7 +47,7 @@ fn to_caep_event(event: &PublishedEvent) -> Option<(&'static str, Value)> {
 }
 
 pub(super) fn build_message(
-    read: &impl Read,
+    read: &dyn Read,
     keys: &KeyCache,
     target: &DeliveryTarget,
     event: &PublishedEvent,

@@ -105,7 +105,7 @@ pub(super) fn url_origin(url: &str) -> String {
 
 impl SetSubscriptionRequest {
     /// Validates the settings and builds the record, without secrets and timestamps.
-    fn validate(&self, read: &impl Read, realm: &RealmId) -> AuthorizationResult<Subscription> {
+    fn validate(&self, read: &dyn Read, realm: &RealmId) -> AuthorizationResult<Subscription> {
         let is_bare = |url: &Url| url.username().is_empty() && url.password().is_none() && url.fragment().is_none();
         let url = Url::parse(self.url.trim())
             .ok()
@@ -191,14 +191,14 @@ impl SetSubscriptionRequest {
 
 /// Decrypts a subscription's secret. The result is empty if the subscription has none.
 pub(super) fn unseal_secret(
-    read: &impl Read,
+    read: &dyn Read,
     subscription_key: &(RealmId, String),
     sealed: &[u8],
 ) -> Result<Zeroizing<Vec<u8>>, AbortError> {
     if sealed.is_empty() {
         Ok(Zeroizing::default())
     } else {
-        read.open::<Subscriptions>(subscription_key, &SealedValue(sealed.to_vec()))
+        read.unseal::<Subscriptions>(subscription_key, &SealedValue(sealed.to_vec()))
     }
 }
 
@@ -309,14 +309,14 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> Au
     Ok(unchecked::record_event(tx, &write_access, "receiver.delete", id, Value::Null)?)
 }
 
-pub(super) fn load(read: &impl Read, realm: &RealmId, id: &str) -> AuthorizationResult<StoredRecord<Subscriptions>> {
+pub(super) fn load(read: &dyn Read, realm: &RealmId, id: &str) -> AuthorizationResult<StoredRecord<Subscriptions>> {
     Ok(read
         .get::<Subscriptions>(&(realm.clone(), id.to_owned()))?
         .ok_or_else(|| AuthorizationError::SubscriptionNotFound(find::truncate_for_error(id)))?)
 }
 
 pub(super) fn load_cursor(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: &str,
 ) -> AuthorizationResult<StoredRecord<DeliveryCursors>> {

@@ -100,7 +100,7 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationR
 /// Returns the revision of a subscription's settings, or `None` if it does not exist. A transaction that reads it
 /// conflicts with a concurrent change.
 pub fn find_revision(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: &str,
     caller: &Caller,

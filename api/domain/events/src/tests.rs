@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use raft_store_core::{DAY_MS, Read as _, Tx, TxDecision};
+use raft_store_core::{DAY_MS, Tx, TxDecision};
 use serde_json::{Value, json};
 use woad_identity::UserId;
 use woad_identity::authentication::password;

@@ -68,7 +68,7 @@ fn can_be_same_user(source: &SourceConfig, row: &User, account: &LinkedIdentity)
 /// Finds the local account of a user from an identity source. `account` is the upstream account with which they
 /// authenticated.
 pub(crate) fn match_account(
-    read: &impl Read,
+    read: &dyn Read,
     source: &SourceConfig,
     mapped_user: &MappedUser,
     account: Option<&LinkedIdentity>,
@@ -96,7 +96,7 @@ pub(crate) fn match_account(
 /// Finds a user with the same name whom an administrator moved to this source without an external ID, or who belongs to
 /// the source in `move_from`.
 pub(crate) fn match_by_name(
-    read: &impl Read,
+    read: &dyn Read,
     source: &SourceConfig,
     mapped_user: &MappedUser,
 ) -> Result<Result<AccountMatch, NoAccountReason>, AbortError> {

@@ -44,7 +44,7 @@ pub enum EndpointError {
 /// # Errors
 /// Inner error: see [`EndpointError`]. Outer error: when storage fails.
 pub fn build_response(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     client: &AuthenticatedClient,
     userid: &str,

@@ -53,7 +53,7 @@ impl SourceChange {
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
-    pub fn repeats_replaced_key(&self, read: &impl Read, realm: &RealmId, id: &SourceId) -> Result<bool, AbortError> {
+    pub fn repeats_replaced_key(&self, read: &dyn Read, realm: &RealmId, id: &SourceId) -> Result<bool, AbortError> {
         let Some(Some(pem)) = self.values.get(source_setting::SAML_KEY.name) else { return Ok(false) };
         let is_stored = |old: SourceConfig| has_saml_key(&old, pem);
         Ok(SourceConfig::load(read, realm, id)?.is_some_and(is_stored)
@@ -150,7 +150,7 @@ pub fn build_draft(
 /// Applies a change in memory and validates the result. `view` is the same state as `read`, and is used for reads that
 /// cannot be guarded.
 fn validate_change(
-    read: &impl Read,
+    read: &dyn Read,
     view: &View<'_>,
     realm: &RealmId,
     id: &SourceId,

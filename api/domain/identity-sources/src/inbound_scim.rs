@@ -75,7 +75,7 @@ impl ScimSource {
     ///
     /// # Errors
     /// When the key is not valid, or storage fails.
-    pub fn from_caller(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Self, AbortError> {
+    pub fn from_caller(read: &dyn Read, realm: &RealmId, caller: &Caller) -> Result<Self, AbortError> {
         access::authorize(read, realm, caller, Permission::ProvisionFromSource)?;
         let source =
             SourceConfig::load(read, realm, caller.source_id().ok_or_else(denied_error)?)?.ok_or_else(denied_error)?;
@@ -93,7 +93,7 @@ impl ScimSource {
     ///
     /// # Errors
     /// When the user does not belong to the source, or storage fails.
-    pub fn authorize_user(&self, read: &impl Read, id: UserId) -> Result<&Caller, AbortError> {
+    pub fn authorize_user(&self, read: &dyn Read, id: UserId) -> Result<&Caller, AbortError> {
         self.source.find_user(read, id)?.map(|_| &self.actor).ok_or_else(denied_error)
     }
 
@@ -101,11 +101,11 @@ impl ScimSource {
     ///
     /// # Errors
     /// When the group does not belong to the source, or storage fails.
-    pub fn authorize_group(&self, read: &impl Read, id: GroupId) -> Result<&Caller, AbortError> {
+    pub fn authorize_group(&self, read: &dyn Read, id: GroupId) -> Result<&Caller, AbortError> {
         if self.owns_group(read, id)? { Ok(&self.actor) } else { Err(denied_error()) }
     }
 
-    fn owns_group(&self, read: &impl Read, id: GroupId) -> Result<bool, AbortError> {
+    fn owns_group(&self, read: &dyn Read, id: GroupId) -> Result<bool, AbortError> {
         Ok(unchecked::group::get(read, &self.source.realm, id)?
             .is_some_and(|group| group.row.source == self.source.id.as_str()))
     }
@@ -113,7 +113,7 @@ impl ScimSource {
     /// Returns the fields with the user's local user name, or `None` if that name or the external ID is taken.
     fn resolve_user_name(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         fields: &UserPatch,
         old: Option<&StoredRecord<Users>>,
     ) -> Result<Option<UserPatch>, AbortError> {

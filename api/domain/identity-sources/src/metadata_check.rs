@@ -116,7 +116,7 @@ fn check_service_provider(
 }
 
 fn check_entity(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     entity: &FederationEntity,
 ) -> Result<EntityCheck, AbortError> {
@@ -165,7 +165,7 @@ fn check_entity(
 /// # Errors
 /// When the caller lacks permission, or storage fails.
 pub fn list_entities(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     caller: &Caller,
 ) -> Result<Vec<FederationEntity>, AbortError> {
@@ -182,7 +182,7 @@ pub fn list_entities(
 /// # Errors
 /// When the caller lacks permission, storage fails, or this node is sealed.
 pub fn check_all(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     caller: &Caller,
 ) -> Result<Vec<EntityCheck>, AbortError> {

@@ -49,7 +49,7 @@ pub struct MappingPreview {
     pub notes: Vec<String>,
 }
 
-fn load_snapshot(read: &impl Read, realm: &RealmId, id: Option<UserId>) -> Result<Option<AccountSnapshot>, AbortError> {
+fn load_snapshot(read: &dyn Read, realm: &RealmId, id: Option<UserId>) -> Result<Option<AccountSnapshot>, AbortError> {
     let Some(StoredRecord { key, row, .. }) = id.map(|id| unchecked::user::get(read, realm, id)).transpose()?.flatten()
     else {
         return Ok(None);

@@ -54,7 +54,7 @@ pub fn format_id(hash: &TokenHash) -> String {
 }
 
 /// Lists a source's valid keys, oldest first.
-pub(crate) fn list(read: &impl Read, source: &SourceConfig) -> Result<Vec<StoredRecord<ScimKeys>>, AbortError> {
+pub(crate) fn list(read: &dyn Read, source: &SourceConfig) -> Result<Vec<StoredRecord<ScimKeys>>, AbortError> {
     let mut keys = Vec::new();
     for key in read.all::<ScimKeysOfSource>(&(source.realm.clone(), source.id.clone()))? {
         if identity_source::is_key_valid(read, &key)? {
@@ -136,7 +136,7 @@ pub fn remove(
 /// # Errors
 /// When storage fails.
 pub fn authenticate(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: &SourceId,
     key: &TokenHash,

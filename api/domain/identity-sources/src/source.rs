@@ -37,7 +37,7 @@ impl fmt::Debug for SourceConfig {
 
 impl SourceConfig {
     /// Returns this source with the current names of the groups in its settings, which are stored as IDs.
-    pub(crate) fn with_group_names(mut self, read: &impl Read) -> Result<Self, AbortError> {
+    pub(crate) fn with_group_names(mut self, read: &dyn Read) -> Result<Self, AbortError> {
         unchecked::references::render_source(read, &self.realm, &mut self.values)?;
         Ok(self)
     }
@@ -65,11 +65,11 @@ impl SourceConfig {
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
-    pub fn load(read: &impl Read, realm: &RealmId, id: &SourceId) -> Result<Option<Self>, AbortError> {
+    pub fn load(read: &dyn Read, realm: &RealmId, id: &SourceId) -> Result<Option<Self>, AbortError> {
         let Some(stored) = woad_identity::users::identity_source::get(read, realm, id)? else { return Ok(None) };
         let mut source = Self::from_stored(&stored)?;
         for (name, sealed) in &stored.row.secrets {
-            let plaintext = read.open::<IdentitySources>(&stored.key, &SealedValue(sealed.clone()))?;
+            let plaintext = read.unseal::<IdentitySources>(&stored.key, &SealedValue(sealed.clone()))?;
             source.secrets.insert(name.clone(), Zeroizing::new(String::from_utf8_lossy(&plaintext).into_owned()));
         }
         Ok(Some(source))
@@ -79,7 +79,7 @@ impl SourceConfig {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<Self>, AbortError> {
+    pub fn list(read: &dyn Read, realm: &RealmId) -> Result<Vec<Self>, AbortError> {
         woad_identity::users::identity_source::list(read, realm)?.iter().map(Self::from_stored).collect()
     }
 
@@ -99,7 +99,7 @@ impl SourceConfig {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn list_providers(read: &impl Read, realm: &RealmId) -> Result<Vec<Self>, AbortError> {
+    pub fn list_providers(read: &dyn Read, realm: &RealmId) -> Result<Vec<Self>, AbortError> {
         Ok(Self::list(read, realm)?
             .into_iter()
             .filter(|source| source.is_sign_in_provider() && source.is_on(source_setting::ENABLED))
@@ -110,7 +110,7 @@ impl SourceConfig {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn is_current(&self, read: &impl Read) -> Result<bool, AbortError> {
+    pub fn is_current(&self, read: &dyn Read) -> Result<bool, AbortError> {
         Ok(woad_identity::users::identity_source::get(read, &self.realm, &self.id)?
             .is_some_and(|stored| stored.revision == self.revision))
     }
@@ -132,7 +132,7 @@ impl SourceConfig {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn find_user(&self, read: &impl Read, id: UserId) -> Result<Option<StoredRecord<Users>>, AbortError> {
+    pub fn find_user(&self, read: &dyn Read, id: UserId) -> Result<Option<StoredRecord<Users>>, AbortError> {
         Ok(unchecked::user::get(read, &self.realm, id)?.filter(|user| user.row.is_from_source(&self.id)))
     }
 
@@ -140,7 +140,7 @@ impl SourceConfig {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn find_by_external_id(&self, read: &impl Read, external_id: &str) -> Result<Option<UserId>, AbortError> {
+    pub fn find_by_external_id(&self, read: &dyn Read, external_id: &str) -> Result<Option<UserId>, AbortError> {
         let key = SourceLink::external_id_key(&self.id, external_id);
         Ok(unchecked::user::find_by_identity(read, &self.realm, key)?.map(|user| user.id()))
     }

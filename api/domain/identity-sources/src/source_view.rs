@@ -67,7 +67,7 @@ pub struct SourceView {
 }
 
 fn build_view(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     stored: &StoredRecord<IdentitySources>,
 ) -> Result<SourceView, AbortError> {
@@ -104,7 +104,7 @@ fn build_view(
 /// # Errors
 /// When the caller lacks permission, or storage fails.
 pub fn find_source_view(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     id: &SourceId,
     caller: &Caller,
@@ -120,7 +120,7 @@ pub fn find_source_view(
 /// # Errors
 /// When the caller lacks permission, or storage fails.
 pub fn list_source_views(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     caller: &Caller,
 ) -> Result<Vec<SourceView>, AbortError> {

@@ -65,7 +65,7 @@ impl SyncPlan {
 ///
 /// # Errors
 /// When storage fails.
-pub fn load_state(read: &impl Read, source: &SourceConfig) -> Result<SyncState, AbortError> {
+pub fn load_state(read: &dyn Read, source: &SourceConfig) -> Result<SyncState, AbortError> {
     let stored = read.get::<SyncStates>(&(source.realm.clone(), source.id.clone()))?;
     Ok(stored.map_or_default(|stored| stored.row))
 }
@@ -75,7 +75,7 @@ pub fn load_state(read: &impl Read, source: &SourceConfig) -> Result<SyncState, 
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_due(read: &impl Read, source: &SourceConfig) -> Result<Option<SyncPlan>, AbortError> {
+pub fn find_due(read: &dyn Read, source: &SourceConfig) -> Result<Option<SyncPlan>, AbortError> {
     if source.kind != SourceKind::Ldap {
         return Ok(None);
     }

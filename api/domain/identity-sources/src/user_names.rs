@@ -30,7 +30,7 @@ pub(crate) fn sanitise(login: &str, source_id: &SourceId) -> String {
 /// Returns an available user name for the user with this name at the source, or `None` if it is taken. `own_id` is the
 /// user's ID if they already have an account.
 pub(crate) fn find_available(
-    read: &impl Read,
+    read: &dyn Read,
     source: &SourceConfig,
     login: &str,
     own_id: Option<UserId>,

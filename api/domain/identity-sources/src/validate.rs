@@ -221,7 +221,7 @@ fn validate_provider(source: &SourceConfig, others: &[&SourceConfig]) -> Result<
 
 /// Returns an error for the first newly added setting line that refers to a group that does not exist.
 pub(crate) fn find_missing_group(
-    read: &impl Read,
+    read: &dyn Read,
     source: &SourceConfig,
     old: Option<&SourceConfig>,
 ) -> Result<Option<InvalidSettingError>, AbortError> {

@@ -101,7 +101,7 @@ impl SourceWarning {
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_warnings(read: &impl Read, source: &SourceConfig) -> Result<Vec<SourceWarning>, AbortError> {
+pub fn list_warnings(read: &dyn Read, source: &SourceConfig) -> Result<Vec<SourceWarning>, AbortError> {
     if !source.is_on(source_setting::ENABLED) {
         return Ok(Vec::new());
     }
@@ -146,7 +146,7 @@ pub fn list_warnings(read: &impl Read, source: &SourceConfig) -> Result<Vec<Sour
     Ok(warnings.into_iter().flatten().chain(saml_warnings).collect())
 }
 
-fn list_saml_warnings(read: &impl Read, source: &SourceConfig) -> Result<Vec<SourceWarning>, AbortError> {
+fn list_saml_warnings(read: &dyn Read, source: &SourceConfig) -> Result<Vec<SourceWarning>, AbortError> {
     let now_ms = read.now().0;
     let expires_soon = |expires_ms: &u64| *expires_ms <= now_ms + EXPIRY_WARNING_MS;
     let own_expiry = KeyRing::load_expiry(read, &source.realm, &FederationEntity::SamlSp(source.id.clone()))?;

@@ -23,6 +23,7 @@ pub mod mentions;
 pub mod mutant;
 pub mod opaque_token;
 pub mod protocols;
+pub mod query_cache;
 pub mod realms;
 mod record_key;
 pub mod references;

@@ -33,7 +33,7 @@ pub mod user {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn can_act(read: &impl Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
+    pub fn can_act(read: &dyn Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
         Ok(access_blocker::find_for_existing_grant(read, user, AccessMethod::AccessToken)?.is_none())
     }
 
@@ -41,7 +41,7 @@ pub mod user {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn has_password(read: &impl Read, realm: &RealmId, id: UserId) -> Result<bool, AbortError> {
+    pub fn has_password(read: &dyn Read, realm: &RealmId, id: UserId) -> Result<bool, AbortError> {
         Ok(crate::authentication::password::load_hash(read, realm, id)?.is_some())
     }
 
@@ -50,7 +50,7 @@ pub mod user {
     /// # Errors
     /// When storage fails.
     pub fn is_identity_of_erased_user(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         account: &LinkedIdentity,
     ) -> Result<bool, AbortError> {
@@ -65,7 +65,7 @@ pub mod user {
     /// # Errors
     /// When storage fails.
     pub fn is_certificate_of_erased_user(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         certificate: &CertificateIdentity,
     ) -> Result<bool, AbortError> {
@@ -107,7 +107,7 @@ pub mod client {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn get(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<Option<StoredRecord<Clients>>, AbortError> {
+    pub fn get(read: &dyn Read, realm: &RealmId, id: &ClientId) -> Result<Option<StoredRecord<Clients>>, AbortError> {
         client::get(read, realm, id)
     }
 
@@ -128,7 +128,7 @@ pub mod client {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn has_owners(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
+    pub fn has_owners(read: &dyn Read, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
         Ok(!client::registration::list_owners(read, realm, id)?.is_empty())
     }
 
@@ -137,7 +137,7 @@ pub mod client {
     /// # Errors
     /// When storage fails.
     pub fn pairwise_subject(
-        read: &impl Read,
+        read: &dyn Read,
         client: &StoredRecord<Clients>,
         user: UserId,
     ) -> Result<UserId, AbortError> {
@@ -149,7 +149,7 @@ pub mod client {
     /// # Errors
     /// When storage fails.
     pub fn resolve_subject(
-        read: &impl Read,
+        read: &dyn Read,
         client: &StoredRecord<Clients>,
         subject: UserId,
     ) -> Result<UserId, AbortError> {
@@ -161,7 +161,7 @@ pub mod client {
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_pre_restore(read: &impl Read, written: Revision) -> Result<bool, AbortError> {
+pub fn is_pre_restore(read: &dyn Read, written: Revision) -> Result<bool, AbortError> {
     crate::restore::is_pre_restore(read, written)
 }
 
@@ -169,7 +169,7 @@ pub fn is_pre_restore(read: &impl Read, written: Revision) -> Result<bool, Abort
 ///
 /// # Errors
 /// When storage fails.
-pub fn restored_at(read: &impl Read, realm: &RealmId) -> Result<Option<raft_store_core::Timestamp>, AbortError> {
+pub fn restored_at(read: &dyn Read, realm: &RealmId) -> Result<Option<raft_store_core::Timestamp>, AbortError> {
     crate::restore::restored_at(read, realm)
 }
 

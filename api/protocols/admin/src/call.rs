@@ -199,7 +199,7 @@ impl ClusterCall {
     }
 
     /// Checks that the caller is an operator, for a field of a request that others must not set.
-    pub(crate) fn authorize_operator(&self, read: &impl Read) -> Result<(), HandlerError<Problem>> {
+    pub(crate) fn authorize_operator(&self, read: &dyn Read) -> Result<(), HandlerError<Problem>> {
         access::authorize(read, &self.realm_id()?, &self.caller, Permission::Operate)?;
         Ok(())
     }
@@ -207,7 +207,7 @@ impl ClusterCall {
     /// Checks that the caller signed in recently, if the credentials that they are changing are their own.
     pub(crate) fn authorize_credential_change(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         user: UserId,
     ) -> Result<(), HandlerError<Problem>> {
         Ok(access::authorize_new_credential(read, &self.realm_id()?, &self.caller, user)?)
@@ -220,9 +220,15 @@ impl ClusterCall {
         endpoint: &Endpoint<W>,
         path: P,
     ) -> Result<AdminCall<B, P>, Problem> {
+        self.validate_query(endpoint.query)?;
+        let body = parse(self.body_to_parse(endpoint.body)?).map_err(|error| bad_request(error.to_string()))?;
+        Ok(AdminCall { inner: self, path, body })
+    }
+
+    fn validate_query(&self, accepted: &[&str]) -> Result<(), Problem> {
         for (position, (name, value)) in self.query.iter().enumerate() {
-            if !endpoint.query.contains(&name.as_str()) {
-                let expected = endpoint.query.join(", ");
+            if !accepted.contains(&name.as_str()) {
+                let expected = accepted.join(", ");
                 let expected = if expected.is_empty() {
                     "this operation has no parameters".to_owned()
                 } else {
@@ -240,14 +246,16 @@ impl ClusterCall {
                 return Err(bad_request("stale must be true or false"));
             }
         }
-        let bytes = match (endpoint.body, self.raw_body.is_empty()) {
-            (BodyRequirement::None, false) => return Err(unexpected_body()),
-            (BodyRequirement::Required, true) => return Err(bad_request("A JSON body is required")),
-            (BodyRequirement::None | BodyRequirement::Optional, true) => b"{}",
-            (BodyRequirement::Optional | BodyRequirement::Required, false) => &self.raw_body[..],
-        };
-        let body = parse(bytes).map_err(|error| bad_request(error.to_string()))?;
-        Ok(AdminCall { inner: self, path, body })
+        Ok(())
+    }
+
+    fn body_to_parse(&self, requirement: BodyRequirement) -> Result<&[u8], Problem> {
+        match (requirement, self.raw_body.is_empty()) {
+            (BodyRequirement::None, false) => Err(unexpected_body()),
+            (BodyRequirement::Required, true) => Err(bad_request("A JSON body is required")),
+            (BodyRequirement::None | BodyRequirement::Optional, true) => Ok(b"{}"),
+            (BodyRequirement::Optional | BodyRequirement::Required, false) => Ok(&self.raw_body),
+        }
     }
 
     /// Returns the value of a query parameter, or `None` if it is missing or empty.
@@ -312,7 +320,7 @@ impl ClusterCall {
     }
 
     /// Loads the realm in the request path.
-    pub(crate) fn load_realm(&self, read: &impl Read) -> Result<StoredRecord<Realms>, HandlerError<Problem>> {
+    pub(crate) fn load_realm(&self, read: &dyn Read) -> Result<StoredRecord<Realms>, HandlerError<Problem>> {
         Ok(realm::get(read, &self.realm_id()?)?.ok_or_else(realm_not_found)?)
     }
 
@@ -326,7 +334,7 @@ impl ClusterCall {
     }
 
     /// Rejects a request whose path specifies a deleted realm.
-    fn reject_deleted_realm(&self, read: &impl Read) -> Result<(), HandlerError<Problem>> {
+    fn reject_deleted_realm(&self, read: &dyn Read) -> Result<(), HandlerError<Problem>> {
         let Ok(id) = self.realm_id() else { return Ok(()) };
         match realm::find_deletion_error(read, &id)? {
             Some(error) => Err(Problem::from(DomainError::from(error)).into()),
@@ -335,7 +343,7 @@ impl ClusterCall {
     }
 
     /// Returns read access to a realm's records, if the caller still has the permission that admitted them.
-    pub(crate) fn authorize_read<'a, R: Read>(
+    pub(crate) fn authorize_read<'a, R: Read + ?Sized>(
         &'a self,
         read: &'a R,
         realm: &'a RealmId,

@@ -32,7 +32,7 @@ use crate::responses::CreatedResponse;
 
 /// Converts a client for a response, which shows groups by name.
 pub(crate) fn to_client_object(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: &ClientId,
     row: &Client,
@@ -59,7 +59,7 @@ pub(crate) fn describe_stale_document(client: &Client, now: Timestamp) -> Option
 
 /// Checks that the access groups and roles exist, and names the missing one in the error.
 pub(crate) fn validate_access_lists(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: &ClientId,
     fields: &ClientPatch,
@@ -91,7 +91,7 @@ async fn complete_patch(call: &ClusterCall, mut patch: ClientPatch) -> Result<Cl
     Ok(patch)
 }
 
-fn list_warnings(read: &impl Read, client: &StoredRecord<Clients>) -> Result<Vec<String>, AbortError> {
+fn list_warnings(read: &dyn Read, client: &StoredRecord<Clients>) -> Result<Vec<String>, AbortError> {
     let realm = client.row.saml.as_ref().map(|_| realm::get(read, client.realm_id())).transpose()?.flatten();
     let warnings = realm.map(|realm| client::list_saml_warnings(read, &realm, client)).transpose()?;
     Ok(warnings.iter().flatten().map(ToString::to_string).collect())

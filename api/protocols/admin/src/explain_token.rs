@@ -243,7 +243,7 @@ fn default_grant_type(client: &Client, has_user: bool) -> GrantType {
 }
 
 /// Describes a denial with the groups and roles that would give access.
-fn describe_denial(read: &impl Read, denial: &ClientAccessDenial) -> Result<String, AbortError> {
+fn describe_denial(read: &dyn Read, denial: &ClientAccessDenial) -> Result<String, AbortError> {
     let client = &denial.client;
     let groups =
         access_group_names(read, client.realm_id(), &client.row)?.into_iter().map(|name| format!("group {name}"));

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use axum::response::{IntoResponse, Response};
 use http::{Method, StatusCode};
+use raft_store_core::store::BoxFuture;
 use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
 use serde_json::json;
@@ -20,6 +21,30 @@ use crate::login::LoginCall;
 const OPENAPI_PATH: &str = "/v1/openapi.json";
 /// The path prefixes of the only operations that accept a realm that is deleted or being restored.
 const OUT_OF_SERVICE_PATHS: [&str; 3] = [realm::RECOVER.path, realm::PURGE.path, realm_restore::BEGIN.path];
+
+/// An operation's handler for a request that has been admitted. The routes are generic only over the path parameters, so
+/// that their code is not compiled again for each operation.
+type BoxedHandler<P> = Arc<dyn Fn(ClusterCall, P) -> BoxFuture<'static, Result<Response, Problem>> + Send + Sync>;
+
+fn box_handler<W, B, P, A, F, Fut>(endpoint: Endpoint<W>, handler: F) -> BoxedHandler<P>
+where
+    W: 'static,
+    B: DeserializeOwned + Send + 'static,
+    P: Send + 'static,
+    A: OperationResponse,
+    F: Fn(AdminCall<B, P>) -> Fut + Clone + Send + Sync + 'static,
+    Fut: Future<Output = Result<A, Problem>> + Send + 'static,
+{
+    Arc::new(move |call, path| {
+        let age = call.age.clone();
+        let response = call.parse(&endpoint, path).map(&handler);
+        Box::pin(async move { Ok(age.add_header(response?.await?.into_http_response())) })
+    })
+}
+
+fn to_method(name: &str) -> Method {
+    Method::from_bytes(name.as_bytes()).unwrap_or_default()
+}
 
 /// The registered operations, as routes and as entries in the OpenAPI document.
 pub(crate) struct OperationRegistry {
@@ -61,17 +86,48 @@ impl OperationRegistry {
         F: Fn(AdminCall<B, P>) -> Fut + Clone + Send + Sync + 'static,
         Fut: Future<Output = Result<A, Problem>> + Send + 'static,
     {
+        let handler = box_handler(endpoint, handler);
+        self.with_description::<W, B, A>(&endpoint).with_operator_route(endpoint.method.name(), endpoint.path, handler)
+    }
+
+    fn with_operator_route<P>(mut self, method: &str, template: &'static str, handler: BoxedHandler<P>) -> Self
+    where
+        P: DeserializeOwned + Send + 'static,
+    {
         let route_handler = move |_: AdminState, WithPath(call, path): WithPath<ClusterCall, P>| {
-            let handler = handler.clone();
+            let handler = Arc::clone(&handler);
             async move {
-                if !OUT_OF_SERVICE_PATHS.iter().any(|prefix| endpoint.path.starts_with(prefix)) {
+                if !OUT_OF_SERVICE_PATHS.iter().any(|prefix| template.starts_with(prefix)) {
                     call.check_realm_not_deleted().await?;
                 }
-                let age = call.age.clone();
-                Ok::<_, Problem>(age.add_header(handler(call.parse(&endpoint, path)?).await?.into_http_response()))
+                handler(call, path).await
             }
         };
-        self.with_description::<W, B, A>(&endpoint).with_route(&endpoint, route_handler)
+        self.routes = self.routes.with(Route::new(to_method(method), template, route_handler));
+        self
+    }
+
+    fn with_login_route<P>(
+        mut self,
+        permission: Permission,
+        method: &str,
+        template: &'static str,
+        handler: BoxedHandler<P>,
+    ) -> Self
+    where
+        P: DeserializeOwned + Send + 'static,
+    {
+        let route_handler = move |services: Services, WithPath(call, path): WithPath<LoginCall, P>| {
+            let handler = Arc::clone(&handler);
+            async move {
+                match call.authorize(services, permission).await {
+                    Ok(call) => handler(call, path).await,
+                    Err(rejection) => Ok(rejection.into_response()),
+                }
+            }
+        };
+        self.login_routes = self.login_routes.with(Route::new(to_method(method), template, route_handler));
+        self
     }
 
     /// Adds an operation on a realm, for operators and for the realm's users who have this permission. The permission
@@ -94,7 +150,7 @@ impl OperationRegistry {
 
     /// Combines [`Self::with_permission`] and [`Self::with_domain_body`].
     pub(crate) fn with_permission_and_domain_body<W, B, P, A, F, Fut>(
-        mut self,
+        self,
         permission: Permission,
         endpoint: Endpoint<W>,
         handler: F,
@@ -107,21 +163,10 @@ impl OperationRegistry {
         F: Fn(AdminCall<B, P>) -> Fut + Clone + Send + Sync + 'static,
         Fut: Future<Output = Result<A, Problem>> + Send + 'static,
     {
-        let login_handler = handler.clone();
-        let route_handler = move |services: Services, WithPath(call, path): WithPath<LoginCall, P>| {
-            let handler = login_handler.clone();
-            async move {
-                let call = match call.authorize(services, permission).await {
-                    Ok(call) => call,
-                    Err(rejection) => return Ok(rejection.into_response()),
-                };
-                let age = call.age.clone();
-                Ok::<_, Problem>(age.add_header(handler(call.parse(&endpoint, path)?).await?.into_http_response()))
-            }
-        };
-        let method = Method::from_bytes(endpoint.method.name().as_bytes()).unwrap_or_default();
-        self.login_routes = self.login_routes.with(Route::new(method, endpoint.path, route_handler));
-        self.with_domain_body(endpoint, handler)
+        let (method, handler) = (endpoint.method.name(), box_handler(endpoint, handler));
+        self.with_description::<W, B, A>(&endpoint)
+            .with_login_route(permission, method, endpoint.path, Arc::clone(&handler))
+            .with_operator_route(method, endpoint.path, handler)
     }
 
     /// Adds an operation that also works on a node that belongs to no cluster.
@@ -163,7 +208,7 @@ impl OperationRegistry {
         Fut: Future<Output = R> + Send + 'static,
         R: IntoResponse,
     {
-        let method = Method::from_bytes(endpoint.method.name().as_bytes()).unwrap_or_default();
+        let method = to_method(endpoint.method.name());
         self.routes = self.routes.with(Route::new(method, endpoint.path, handler));
         self
     }
@@ -175,7 +220,7 @@ impl OperationRegistry {
             }
             BodyRequirement::None => None,
         };
-        let method = Method::from_bytes(endpoint.method.name().as_bytes()).unwrap_or_default();
+        let method = to_method(endpoint.method.name());
         let path = endpoint.path;
         let summary = endpoint.summary;
         let query = endpoint.query;

@@ -147,7 +147,7 @@ fn parse_id(path: &MessagePath) -> Result<MessageId, Problem> {
     MessageId::parse(&path.message).map_err(|_| message_not_found())
 }
 
-fn find_message_key(read: &impl Read, id: MessageId) -> Result<MessageKey, HandlerError<Problem>> {
+fn find_message_key(read: &dyn Read, id: MessageId) -> Result<MessageKey, HandlerError<Problem>> {
     Ok(outbox::find_key(read, id)?.ok_or_else(message_not_found)?)
 }
 

@@ -1,5 +1,6 @@
 //! Authenticates and parses a client's AuthZEN request.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Json;
@@ -76,7 +77,7 @@ async fn extract<B: DeserializeOwned>(
             "The access token must be the client's own: use the client credentials grant",
         )
     };
-    let requester = DecisionClient::new(&bearer.token, bearer.client).ok_or_else(wrong_token)?;
+    let requester = DecisionClient::new(&bearer.token, Arc::clone(&bearer.client)).ok_or_else(wrong_token)?;
     let bytes = incoming.read_json_bytes().await.map_err(|error| match error {
         // The working group's certification scenario expects 400, not 415.
         BodyError::Rejected(HttpRequestError::UnsupportedMediaType) => {
@@ -86,12 +87,12 @@ async fn extract<B: DeserializeOwned>(
         other => bad_request(other.to_string()).into(),
     })?;
     let body = json::parse(&bytes).map_err(|error| bad_request(error.to_string()))?;
-    let contact = if realm.row.support_url.is_empty() { realm.row.support_mail } else { realm.row.support_url };
+    let contact = if realm.row.support_url.is_empty() { &realm.row.support_mail } else { &realm.row.support_url };
     Ok(AccessCall {
         requester,
         max_staleness,
         request: incoming.context.store_request(),
-        support_contact: contact,
+        support_contact: contact.clone(),
         body,
         request_id_echo: echo,
     })

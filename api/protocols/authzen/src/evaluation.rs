@@ -108,7 +108,7 @@ async fn evaluate_all(
         let has_unknown_user = Cell::new(false);
         let decisions = decide_each::<AbortError>(&evaluations, semantic, contact, |(user, evaluation)| {
             let Some(user) = user else { return Ok(Err(DenialReason::UnknownSubject.into())) };
-            let outcome = requester.decide(view, engine, user, evaluation)?;
+            let outcome = requester.decide_cached(view, &services.query_cache, engine, user, evaluation)?;
             if outcome.as_ref().is_err_and(|denial| denial.reason == DenialReason::UnknownSubject) {
                 has_unknown_user.set(true);
             }

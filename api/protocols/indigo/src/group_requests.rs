@@ -194,7 +194,7 @@ async fn load_written_request(
     .await
 }
 
-fn load_caller_user_name(call: &AuthenticatedCall, read: &impl Read) -> Result<String, AbortError> {
+fn load_caller_user_name(call: &AuthenticatedCall, read: &dyn Read) -> Result<String, AbortError> {
     let Some(user) = call.caller.user_id() else { return Ok(String::new()) };
     let stored = call.authorize_read(read, Permission::ReadUser(user))?.user(user)?;
     Ok(stored.map_or_default(|user| user.row.user_name))

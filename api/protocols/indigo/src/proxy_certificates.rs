@@ -104,7 +104,7 @@ async fn handle_delete(call: IamCall) -> Result<EmptyResponse<204>, IamError> {
 }
 
 fn authenticate_client(
-    read: &impl Read,
+    read: &dyn Read,
     call: &AuthenticatedCall,
     presented: &PresentedCredentials<'_>,
 ) -> Result<Result<AuthenticatedClient, IamError>, AbortError> {

@@ -78,7 +78,7 @@ impl SaveScopeRequest {
 /// Returns every scope with its API ID, and the ID of the realm's own record for it, if there is one.
 fn load_scopes(
     call: &AuthenticatedCall,
-    read: &impl Read,
+    read: &dyn Read,
 ) -> Result<Vec<(ScopeView, Option<RealmScopeId>)>, AbortError> {
     let realm = call.realm_id();
     let custom = realm_scope::list(read, realm)?.into_iter().map(|custom| {
@@ -107,7 +107,7 @@ fn load_scopes(
 fn load_scope(
     call: &AuthenticatedCall,
     path: &IdPath,
-    read: &impl Read,
+    read: &dyn Read,
 ) -> Result<(ScopeView, Option<RealmScopeId>), HandlerError<IamError>> {
     let id = path.id.parse::<u64>().ok();
     let found = load_scopes(call, read)?.into_iter().find(|(scope, _)| Some(scope.id) == id);

@@ -18,9 +18,9 @@ struct AllocationBudget {
 /// The allocation budget of a client credentials token request, including sending the request and reading the
 /// response. The count varies by one: the crypto provider first encodes an ES256 signature in 70 to 72 bytes and
 /// copies it, with one more allocation, unless it has 72. It usually copies, and the budget includes that.
-const TOKEN_BUDGET: AllocationBudget = AllocationBudget { count: 186, bytes: 23_500 };
+const TOKEN_BUDGET: AllocationBudget = AllocationBudget { count: 74, bytes: 15_300 };
 /// The allocation budget for introspecting that token.
-const INTROSPECTION_BUDGET: AllocationBudget = AllocationBudget { count: 265, bytes: 26_200 };
+const INTROSPECTION_BUDGET: AllocationBudget = AllocationBudget { count: 59, bytes: 12_900 };
 
 /// The number of requests sent before the measured one, to fill caches and initialise lazy statics.
 const WARM_UP_REQUESTS: usize = 3;

@@ -1,8 +1,10 @@
 //! Authentication of the client that sent a request.
 
-use raft_store_core::{AbortError, Read, StoreError, StoreResponse, StoredRecord, Tx, TxDecision};
+use std::sync::Arc;
+
+use raft_store_core::{AbortError, Read as _, StoreError, StoreResponse, StoredRecord, Tx, TxDecision, View};
 use woad_http::{AUTH_FAILURE_EVENT, ClientCall, OAuthError, OAuthErrorCode, Services};
-use woad_identity::clients::client::{AuthenticatedClient, ClientAuthError, authenticate, authenticate_once};
+use woad_identity::clients::client::{AuthenticatedClient, ClientAuthError, authenticate_cached, authenticate_once};
 use woad_identity::events::rejection::RejectionKind;
 use woad_identity::realms::realm::{self, Realms};
 use woad_identity::tokens::sender_constraint::{self, DpopError};
@@ -79,17 +81,20 @@ pub(crate) trait ClientOperationError: From<ClientCheckError> + Send {
 impl ClientOperationError for ClientCheckError {}
 
 /// The realm and the authenticated client of a call.
-pub(crate) type RealmClient = (StoredRecord<Realms>, AuthenticatedClient);
+pub(crate) type RealmClient = (Arc<StoredRecord<Realms>>, AuthenticatedClient);
 
 /// Authenticates the call's client in the operation's own view. Rejects single-use credentials.
 pub(crate) fn authenticate_client(
-    read: &impl Read,
+    services: &Services,
+    view: &View<'_>,
     call: &ClientCall,
 ) -> Result<Result<RealmClient, ClientCheckError>, AbortError> {
-    let Some(realm) = realm::get(read, &call.realm.key)? else { return Ok(Err(ClientCheckError::RealmNotFound)) };
-    Ok(match authenticate(read, &realm.key, &call.credentials.to_presented())? {
+    let Some(realm) = realm::get_cached(view, &services.query_cache, &call.realm.key)? else {
+        return Ok(Err(ClientCheckError::RealmNotFound));
+    };
+    Ok(match authenticate_cached(view, &services.query_cache, &realm.key, &call.credentials.to_presented())? {
         Ok(client) => {
-            call.set_authenticated_client(&realm.row, &client, read.now());
+            call.set_authenticated_client(&realm.row, &client, view.now());
             Ok((realm, client.with_possession(call.proof_of_possession()).with_hook_answers(call.hook_answers.clone())))
         }
         Err(error) => Err(error.into()),
@@ -114,7 +119,9 @@ fn authenticate_client_once(
         Some(Err(failure)) => Err(*failure),
     };
     let client = client.with_hook_answers(call.hook_answers.clone());
-    Ok(possession.map(|possession| (realm, client.with_possession(possession))).map_err(ClientCheckError::from))
+    Ok(possession
+        .map(|possession| (Arc::new(realm), client.with_possession(possession)))
+        .map_err(ClientCheckError::from))
 }
 
 /// Returns whether this result consumes the credentials that the call presented. An assertion is consumed unless the

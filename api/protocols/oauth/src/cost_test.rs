@@ -55,7 +55,8 @@ async fn measure_writes(fixture: &Fixture, request: impl Future<Output = TestRes
     fixture.memory_store.last_entry_size()
 }
 
-/// Each transaction reads the apply position, which is one key; a view does so only after a write.
+/// Each transaction reads the apply position, which is one key; a view does so only after a write. The results
+/// of these requests are not in the query cache yet.
 #[tokio::test]
 async fn requests_read_expected_number_of_keys_and_ranges() {
     let fixture = warmed_up_fixture().await;
@@ -73,14 +74,30 @@ async fn requests_read_expected_number_of_keys_and_ranges() {
     ];
     let read_counts = |keys, ranges| ReadCounts { keys, ranges };
     let expected = [
-        ("token", read_counts(9, 0)),
+        ("token", read_counts(11, 0)),
         ("introspection of a client's token", read_counts(9, 0)),
-        ("introspection of a user's token", read_counts(16, 1)),
-        ("userinfo", read_counts(27, 2)),
+        ("introspection of a user's token", read_counts(15, 1)),
+        ("userinfo", read_counts(28, 2)),
         ("refresh", read_counts(26, 1)),
         ("revocation", read_counts(13, 0)),
     ];
     assert_eq!(read, expected);
+}
+
+#[tokio::test]
+async fn repeated_requests_read_no_record_while_the_state_is_unchanged() {
+    let fixture = warmed_up_fixture().await;
+    let user_token = string_field(&fixture.obtain_user_tokens().await, "access_token");
+    let count_all = async || {
+        [
+            count_reads(&fixture, fixture.post_form("/token", "reader", "grant_type=client_credentials")).await,
+            count_reads(&fixture, introspect(&fixture, &user_token)).await,
+            count_reads(&fixture, fixture.userinfo(&user_token)).await,
+        ]
+    };
+    count_all().await;
+    // Only the apply position, once for each view.
+    assert_eq!(count_all().await, [1, 1, 2].map(|keys| ReadCounts { keys, ranges: 0 }));
 }
 
 #[tokio::test]

@@ -54,6 +54,8 @@ mod par_test;
 #[cfg(test)]
 mod password_test;
 #[cfg(test)]
+mod query_cache_test;
+#[cfg(test)]
 mod rate_limit_test;
 #[cfg(test)]
 mod secret_rotation_test;

@@ -44,7 +44,7 @@ fn load_page(
     }
     // A service that is configured with a previous issuer compares the list's `iss` with that one.
     let issuer = call.requested_issuer(&realm.row, raft_store_core::Read::now(view));
-    let mut published = Cow::Borrowed(realm);
+    let mut published = Cow::Borrowed(&**realm);
     if issuer != realm.row.issuer {
         issuer.clone_into(&mut published.to_mut().row.issuer);
     }
@@ -67,7 +67,7 @@ pub(crate) async fn handle(services: Services, mut call: ClientCall) -> Result<R
         }))
         .await?
     } else {
-        let query = |view: &View<'_>| match authenticate_client(view, &call)? {
+        let query = |view: &View<'_>| match authenticate_client(&services, view, &call)? {
             Ok(authenticated) => load_page(&services, &call, view, &authenticated, since, page),
             Err(error) => Ok(Err(error.into())),
         };

@@ -17,7 +17,7 @@ pub(crate) async fn handle(
         .form
         .get("userid")
         .ok_or_else(|| OAuthError::new(OAuthErrorCode::InvalidRequest, "Missing parameter: userid"))?;
-    let query = |view: &View<'_>| match authenticate_client(view, &call)? {
+    let query = |view: &View<'_>| match authenticate_client(&services, view, &call)? {
         Ok((realm, client)) => build_response(view, &realm.key, &client, userid).map(Ok),
         Err(auth_error) => Ok(Err(auth_error)),
     };

@@ -3,7 +3,7 @@
 use axum::Json;
 use axum::response::{IntoResponse, Response};
 use http::header::CONTENT_TYPE;
-use raft_store_core::{Freshness, StoreError};
+use raft_store_core::{Freshness, StoreError, View};
 use woad_http::{BearerError, ErrorFormat, OAuthError, OAuthErrorCode, Services, UserinfoCall};
 use woad_identity::tokens::keys::SignError;
 use woad_identity::tokens::token::{UserinfoDenial, build_userinfo};
@@ -50,10 +50,15 @@ pub(crate) async fn handle(services: Services, UserinfoCall(call): UserinfoCall)
     let realm = &call.realm;
     let token = &call.bearer.token;
     let keys = &services.keys;
-    let info = services.store.view(&request, Freshness::Local, |view| build_userinfo(view, realm, keys, token)).await?;
-    let info = info.value?;
+    let query = |view: &View<'_>| {
+        services.query_cache.get_or_run(view, (&realm.key, realm.revision, &call.bearer.digest), |view| {
+            view.depend_on(realm)?;
+            build_userinfo(view, realm, keys, token)
+        })
+    };
+    let info = services.store.view(&request, Freshness::Local, query).await?.value?;
     Ok(match info.to_signed_jwt()? {
         Some(signed) => ([(CONTENT_TYPE, "application/jwt")], signed).into_response(),
-        None => Json(info.claims).into_response(),
+        None => Json(&info.claims).into_response(),
     })
 }

@@ -1,6 +1,8 @@
 //! Requests with a valid access token or an identity source's key. [`woad_identity::access`] decides what either
 //! allows.
 
+use std::sync::Arc;
+
 use bytes::Bytes;
 use http::Method;
 use raft_store_core::{AbortError, Freshness, Read, StoreResponse, StoredRecord, Tx, View};
@@ -31,7 +33,7 @@ use crate::{input, json};
 
 /// The credential that a request presented.
 enum ScimCredential {
-    Token(Box<VerifiedBearer>),
+    Token(Arc<VerifiedBearer>),
     Key(AuthenticatedSource),
 }
 
@@ -58,11 +60,11 @@ impl ScimCall {
         let (credential, caller, realm, mut incoming) = if let Some(id) = source.clone() {
             let (source, caller, realm) =
                 Box::pin(AuthenticatedSource::authenticate(services, &mut incoming, id)).await?;
-            (ScimCredential::Key(source), caller, realm, incoming)
+            (ScimCredential::Key(source), caller, Arc::new(realm), incoming)
         } else {
             let call = BearerCall::authenticate(services, incoming, TokenLocation::Header, ErrorFormat::Scim).await?;
             let caller = call.caller();
-            (ScimCredential::Token(Box::new(call.bearer)), caller, call.realm, call.incoming)
+            (ScimCredential::Token(call.bearer), caller, call.realm, call.incoming)
         };
         let query = incoming.query().map_err(ScimApiError::from)?;
         let body = if matches!(incoming.parts.method, Method::POST | Method::PUT | Method::PATCH) {
@@ -83,7 +85,7 @@ impl ScimCall {
         };
         let base = build_base_url(&realm, source.as_ref());
         let IncomingRequest { context, parts, .. } = incoming;
-        Ok(Self { credential, caller, realm: realm.key, base_url: base, parts, query, context, body })
+        Ok(Self { credential, caller, realm: realm.key.clone(), base_url: base, parts, query, context, body })
     }
 
     /// Returns the access token with its client and user; `None` on an identity source's endpoint.
@@ -97,7 +99,7 @@ impl ScimCall {
     }
 
     /// Returns that identity source as a writer, for making changes on its behalf.
-    pub(crate) fn scim_source(&self, read: &impl Read) -> Result<Option<ScimSource>, AbortError> {
+    pub(crate) fn scim_source(&self, read: &dyn Read) -> Result<Option<ScimSource>, AbortError> {
         self.source().map(|_| ScimSource::from_caller(read, &self.realm, &self.caller)).transpose()
     }
 
@@ -195,12 +197,12 @@ impl ScimCall {
     }
 
     /// Checks that the caller has a permission.
-    pub(crate) fn authorize(&self, read: &impl Read, permission: Permission) -> Result<WriteAccess<'_>, AbortError> {
+    pub(crate) fn authorize(&self, read: &dyn Read, permission: Permission) -> Result<WriteAccess<'_>, AbortError> {
         access::authorize(read, &self.realm, &self.caller, self.effective_permission(permission))
     }
 
     /// Checks a permission and returns read access to what the caller may see.
-    pub(crate) fn authorize_read<'a, R: Read>(
+    pub(crate) fn authorize_read<'a, R: Read + ?Sized>(
         &'a self,
         read: &'a R,
         permission: Permission,

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use raft_store_core::store::BoxFuture;
 use raft_store_core::{Freshness, Read as _, StoreError, View};
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -169,19 +170,19 @@ async fn test_connection(
 ///
 /// # Errors
 /// See [`ConnectionTestResult`].
-pub async fn run(
-    context: &SourceRequestContext<'_>,
-    realm: &RealmId,
-    id: &SourceId,
-    change: &SourceChange,
-) -> ConnectionTestResult<ConnectionTestResponse> {
+pub fn run<'a>(
+    context: &'a SourceRequestContext<'a>,
+    realm: &'a RealmId,
+    id: &'a SourceId,
+    change: &'a SourceChange,
+) -> BoxFuture<'a, ConnectionTestResult<ConnectionTestResponse>> {
     let result = async {
         match draft_connector(context, realm, id, change).await? {
             Ok((connector, now_ms)) => test_connection(context, &connector, now_ms).await.map(Ok),
             Err(error) => Ok(Err(error)),
         }
     };
-    flatten_result(Box::pin(result).await)
+    Box::pin(async { flatten_result(result.await) })
 }
 
 /// Runs the test that precedes saving a change. A disabled source is not contacted.

@@ -104,7 +104,7 @@ impl SourceConnector {
     /// When storage fails, or this node is sealed.
     pub fn get(
         services: &Services,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         id: &SourceId,
     ) -> Result<Option<Arc<Self>>, AbortError> {
@@ -130,7 +130,7 @@ impl SourceConnector {
     /// As [`get`](Self::get).
     pub fn list_enabled(
         services: &Services,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         predicate: impl Fn(&SourceConfig) -> bool,
     ) -> Result<Vec<Arc<Self>>, AbortError> {

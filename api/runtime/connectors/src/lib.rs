@@ -3,6 +3,9 @@
 //!
 //! No transaction waits for another server: the source is queried first, and [`woad_identity_sources`] writes the
 //! result afterwards. A [`SourceConnector`] holds the state that a node keeps for a source between requests.
+//!
+//! Some functions return a boxed future, because the body of an `async fn` is compiled again in each crate that awaits
+//! it (ADR 89).
 
 mod attribute_endpoint;
 pub mod client_document;

@@ -112,49 +112,56 @@ async fn mark_missing(source_context: &SourceRequestContext<'_>, target: &Refres
 }
 
 /// Returns whether the source lists the user, querying it unless the cached response is recent enough.
-async fn refresh_if_stale(
-    source_context: &SourceRequestContext<'_>,
-    target: &RefreshTarget,
+fn refresh_if_stale<'a>(
+    source_context: &'a SourceRequestContext<'a>,
+    target: &'a RefreshTarget,
     arrived_at: Instant,
-) -> Result<bool, ConnectorError> {
-    let connector = &target.connector;
-    let source = target.connector.source();
-    let slot = connector.lookups.slot(target.user);
-    let LookupState { last, failed_at: failed } = &mut *slot.lock().await;
-    // Discard the cached result if another node or a sync has since found the opposite.
-    last.take_if(|last| last.is_listed == target.source_link.missing && last.requested_ms < target.source_link.read_ms);
-    let is_fresh = |last: &LastLookup| {
-        arrived_at.saturating_duration_since(last.requested_at) <= source.duration(source_setting::MAX_AGE)
-    };
-    if !last.as_ref().is_some_and(is_fresh) {
-        let requested_at = Instant::now();
-        let is_backing_off = failed.is_some_and(|failed_at| requested_at < failed_at + BACKOFF);
-        let response =
-            if is_backing_off { Err(ConnectorError::BackingOff) } else { query_source(source_context, target).await };
-        match response {
-            Ok(is_listed) => {
-                connector.record_outcome("token", if is_listed { "done" } else { "refused" });
-                if !is_listed {
-                    mark_missing(source_context, target).await?;
+) -> BoxFuture<'a, Result<bool, ConnectorError>> {
+    Box::pin(async move {
+        let connector = &target.connector;
+        let source = target.connector.source();
+        let slot = connector.lookups.slot(target.user);
+        let LookupState { last, failed_at: failed } = &mut *slot.lock().await;
+        // Discard the cached result if another node or a sync has since found the opposite.
+        last.take_if(|last| {
+            last.is_listed == target.source_link.missing && last.requested_ms < target.source_link.read_ms
+        });
+        let is_fresh = |last: &LastLookup| {
+            arrived_at.saturating_duration_since(last.requested_at) <= source.duration(source_setting::MAX_AGE)
+        };
+        if !last.as_ref().is_some_and(is_fresh) {
+            let requested_at = Instant::now();
+            let is_backing_off = failed.is_some_and(|failed_at| requested_at < failed_at + BACKOFF);
+            let response = if is_backing_off {
+                Err(ConnectorError::BackingOff)
+            } else {
+                query_source(source_context, target).await
+            };
+            match response {
+                Ok(is_listed) => {
+                    connector.record_outcome("token", if is_listed { "done" } else { "refused" });
+                    if !is_listed {
+                        mark_missing(source_context, target).await?;
+                    }
+                    *last = Some(LastLookup { requested_at, requested_ms: target.now_ms, is_listed });
                 }
-                *last = Some(LastLookup { requested_at, requested_ms: target.now_ms, is_listed });
-            }
-            Err(error) => {
-                connector.record_failure("token", &error);
-                if error.is_outage() {
-                    *connector.lookups.backoff_until.lock() = Some(Instant::now() + BACKOFF);
-                } else if matches!(error, ConnectorError::BadResponse(_)) {
-                    *failed = Some(Instant::now());
-                }
-                let responded_ms = target.stored_ms.max(last.map_or(0, |value| value.requested_ms));
-                let keep_for = source.duration_ms(source_setting::KEEP_FOR);
-                if error.is_internal() || keep_for == 0 || responded_ms.saturating_add(keep_for) <= target.now_ms {
-                    return Err(error);
+                Err(error) => {
+                    connector.record_failure("token", &error);
+                    if error.is_outage() {
+                        *connector.lookups.backoff_until.lock() = Some(Instant::now() + BACKOFF);
+                    } else if matches!(error, ConnectorError::BadResponse(_)) {
+                        *failed = Some(Instant::now());
+                    }
+                    let responded_ms = target.stored_ms.max(last.map_or(0, |value| value.requested_ms));
+                    let keep_for = source.duration_ms(source_setting::KEEP_FOR);
+                    if error.is_internal() || keep_for == 0 || responded_ms.saturating_add(keep_for) <= target.now_ms {
+                        return Err(error);
+                    }
                 }
             }
         }
-    }
-    Ok(last.map_or(!target.source_link.missing, |last| last.is_listed))
+        Ok(last.map_or(!target.source_link.missing, |last| last.is_listed))
+    })
 }
 
 /// Returns whether [`refresh_user`] must run for a user, so that a caller that has already read them can skip it.

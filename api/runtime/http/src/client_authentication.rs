@@ -1,8 +1,9 @@
 //! The route requirements for requests with a client's credentials. They read the credentials and apply the throttle
 //! and the rate limit. The operation then verifies the credentials in its own view or transaction.
 
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
+use http::StatusCode;
 use raft_store_core::{Freshness, StoreResponse, StoredRecord, Timestamp};
 use woad_identity::authentication::hook::HookAnswers;
 use woad_identity::clients::client::{self, GrantType, SecretUse};
@@ -29,7 +30,7 @@ pub struct ClientCall {
     /// The request context.
     pub context: RequestContext,
     /// The realm for the request's host, as known to this replica. An operation reads it again in its own view.
-    pub realm: StoredRecord<Realms>,
+    pub realm: Arc<StoredRecord<Realms>>,
     /// The client's credentials, as presented.
     pub credentials: Credentials,
     /// The request parameters.
@@ -69,15 +70,20 @@ impl ClientCall {
     async fn from_form_request(
         services: &Services,
         mut incoming: IncomingRequest,
-        wrong_media: OAuthError,
+        wrong_media_status: StatusCode,
     ) -> Result<Self, Rejection> {
-        let realm =
-            host::resolve_realm(services, &incoming.context, &incoming.parts).await.map_err(reject_unknown_realm)?;
+        let realm = host::resolve_shared_realm(services, &incoming.context, &incoming.parts)
+            .await
+            .map_err(reject_unknown_realm)?;
         if incoming.parts.uri.query().is_some_and(|query| !query.is_empty()) {
             return Err(HttpRequestError::ForbiddenQuery.respond(ErrorFormat::OAuth).into());
         }
         let form = incoming.read_form().await.map_err(|error| match error {
-            BodyError::Rejected(HttpRequestError::UnsupportedMediaType) => wrong_media.into(),
+            BodyError::Rejected(error @ HttpRequestError::UnsupportedMediaType) => {
+                OAuthError::new(OAuthErrorCode::InvalidRequest, error.to_string())
+                    .with_status(wrong_media_status)
+                    .into()
+            }
             BodyError::Rejected(rejection) => Rejection::from(rejection.respond(ErrorFormat::OAuth)),
             other => OAuthError::new(OAuthErrorCode::InvalidRequest, other.to_string()).into(),
         })?;
@@ -88,7 +94,7 @@ impl ClientCall {
     async fn from_credentials(
         services: &Services,
         incoming: IncomingRequest,
-        realm: StoredRecord<Realms>,
+        realm: Arc<StoredRecord<Realms>>,
         credentials: Credentials,
         form: Form,
     ) -> Result<Self, Rejection> {
@@ -127,10 +133,7 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for ClientCall {
     const KIND: RequirementKind = RequirementKind::ClientCredentials;
 
     async fn admit(state: &S, incoming: IncomingRequest) -> Result<Self, Rejection> {
-        let wrong_media =
-            OAuthError::new(OAuthErrorCode::InvalidRequest, HttpRequestError::UnsupportedMediaType.to_string())
-                .with_status(HttpRequestError::UnsupportedMediaType.status());
-        Self::from_form_request(state.as_ref(), incoming, wrong_media).await
+        Self::from_form_request(state.as_ref(), incoming, HttpRequestError::UnsupportedMediaType.status()).await
     }
 }
 
@@ -141,9 +144,7 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for TokenCall {
     const KIND: RequirementKind = RequirementKind::ClientCredentials;
 
     async fn admit(state: &S, incoming: IncomingRequest) -> Result<Self, Rejection> {
-        let wrong_media =
-            OAuthError::new(OAuthErrorCode::InvalidRequest, HttpRequestError::UnsupportedMediaType.to_string());
-        ClientCall::from_form_request(state.as_ref(), incoming, wrong_media).await.map(Self)
+        ClientCall::from_form_request(state.as_ref(), incoming, StatusCode::BAD_REQUEST).await.map(Self)
     }
 }
 
@@ -154,7 +155,7 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for QueryCall {
     const KIND: RequirementKind = RequirementKind::ClientCredentials;
 
     async fn admit(state: &S, incoming: IncomingRequest) -> Result<Self, Rejection> {
-        let realm = host::resolve_realm(state.as_ref(), &incoming.context, &incoming.parts)
+        let realm = host::resolve_shared_realm(state.as_ref(), &incoming.context, &incoming.parts)
             .await
             .map_err(reject_unknown_realm)?;
         let query =

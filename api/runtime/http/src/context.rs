@@ -2,6 +2,7 @@
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use raft_store_core::StoreRequest;
 use uuid::Uuid;
@@ -51,6 +52,7 @@ pub struct RequestContext {
     /// The certificate chain that the client presented.
     pub(crate) cert_chain: ClientCertChain,
     pub(crate) auth_attempt: AuthAttempt,
+    started: Instant,
 }
 
 impl RequestContext {
@@ -63,6 +65,7 @@ impl RequestContext {
             forwarded_ip: None,
             cert_chain: ClientCertChain::default(),
             auth_attempt: AuthAttempt::default(),
+            started: Instant::now(),
         }
     }
 
@@ -76,6 +79,12 @@ impl RequestContext {
     #[must_use]
     pub fn client_ip(&self) -> Option<IpAddr> {
         self.forwarded_ip.or_else(|| self.peer.ip())
+    }
+
+    /// Returns the time since the request's head was received.
+    #[must_use]
+    pub fn elapsed(&self) -> Duration {
+        self.started.elapsed()
     }
 
     /// Returns the request's ID and deadline, for calls to the store.

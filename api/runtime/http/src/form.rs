@@ -133,6 +133,10 @@ fn decode_utf8(encoded: &[u8]) -> Result<String, FormError> {
 /// # Errors
 /// [`FormError::InvalidEncoding`].
 pub(crate) fn decode(encoded: &[u8]) -> Result<Vec<u8>, FormError> {
+    // Tokens are long and have nothing to decode.
+    if !encoded.contains(&b'%') && !encoded.contains(&b'+') {
+        return Ok(encoded.to_vec());
+    }
     let mut out = Vec::with_capacity(encoded.len());
     let mut rest = encoded;
     while let [first, tail @ ..] = rest {

@@ -1,9 +1,12 @@
 //! Determines a request's host and the realm that is served on it.
 
+use std::sync::Arc;
+
 use http::header::HOST;
 use http::request::Parts;
 use http::{HeaderMap, Uri};
-use raft_store_core::{Freshness, StoreError, StoredRecord};
+use raft_store_core::{AbortError, Freshness, StoreError, StoredRecord, View};
+use woad_identity::query_cache::{CachedResult, size};
 use woad_identity::realms::realm::{self, HostName, Realm, Realms};
 
 use crate::context::RequestContext;
@@ -69,15 +72,24 @@ pub async fn resolve_realm(
     context: &RequestContext,
     parts: &Parts,
 ) -> Result<StoredRecord<Realms>, RealmLookupError> {
+    resolve_shared_realm(services, context, parts).await.map(Arc::unwrap_or_clone)
+}
+
+/// Works like [`resolve_realm`], without copying the record.
+pub(crate) async fn resolve_shared_realm(
+    services: &Services,
+    context: &RequestContext,
+    parts: &Parts,
+) -> Result<Arc<StoredRecord<Realms>>, RealmLookupError> {
     let host = from_parts(parts)?;
     if let Some(realm) = services.realms_by_host.get(&host, services.store.applied()) {
         return Ok(realm);
     }
     let request = context.store_request();
     for freshness in [Freshness::Local, Freshness::Linearizable] {
-        let found = services.store.view(&request, freshness, |view| realm::find_by_host(view, &host)).await?;
+        let found = services.store.view(&request, freshness, |view| find_cached_realm(services, view, &host)).await?;
         if let Some(realm) = found.value {
-            services.realms_by_host.insert(host, realm.clone(), found.revision);
+            services.realms_by_host.insert(host, Arc::clone(&realm), found.revision);
             return Ok(realm);
         }
     }
@@ -85,6 +97,24 @@ pub async fn resolve_realm(
         return Err(StoreError::Unavailable { retry_after: RESTORE_RETRY_AFTER }.into());
     }
     Err(HttpRequestError::Misdirected.into())
+}
+
+/// The result of looking up a host, in the query cache.
+struct RealmAtHost(Arc<StoredRecord<Realms>>);
+
+impl CachedResult for RealmAtHost {
+    fn estimated_bytes(&self) -> usize {
+        size::of_record(&self.0)
+    }
+}
+
+fn find_cached_realm(
+    services: &Services,
+    view: &View<'_>,
+    host: &HostName,
+) -> Result<Option<Arc<StoredRecord<Realms>>>, AbortError> {
+    let find = |view: &View<'_>| Ok(realm::find_by_host(view, host)?.map(Arc::new).map(RealmAtHost).ok_or(()));
+    Ok(services.query_cache.get_or_run(view, host, find)?.ok().map(|found| Arc::clone(&found.0)))
 }
 
 /// Looks up the realm in this replica's state only, for the error page of a rejected request.

@@ -101,7 +101,7 @@ impl IdempotencyKey {
     ///
     /// # Errors
     /// Inner error: the key was used with other content. Outer error: when storage fails.
-    pub fn find_created(&self, read: &impl Read) -> Result<Result<Option<String>, KeyReusedError>, AbortError> {
+    pub fn find_created(&self, read: &dyn Read) -> Result<Result<Option<String>, KeyReusedError>, AbortError> {
         Ok(match read.get::<IdempotencyRecords>(&self.record_key)? {
             None => Ok(None),
             Some(record) if record.row.request_hash == self.request_hash => Ok(Some(record.row.created_id)),

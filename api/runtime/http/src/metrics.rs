@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use http::{Method, StatusCode};
 use prometheus::{HistogramOpts, HistogramVec, IntCounter, IntCounterVec, IntGauge, Opts, Registry};
+use woad_identity::query_cache::LookupOutcome;
 
 use crate::extension_metrics::ExtensionMetrics;
 
@@ -164,6 +165,7 @@ pub struct Metrics {
     identity_sources: IntCounterVec,
     forward_auth_checks: IntCounterVec,
     bounded_staleness_reads: IntCounter,
+    query_cache_lookups: IntCounterVec,
 }
 
 impl Metrics {
@@ -230,6 +232,9 @@ impl Metrics {
             "Reads for introspection and policy decisions that used local state within the client's maximum staleness";
         let bounded_staleness_reads = IntCounter::new("woad_bounded_staleness_reads_total", help)?;
         registry.register(Box::new(bounded_staleness_reads.clone()))?;
+        let help = "Lookups in the cache of query results, by outcome: hit, miss, rejected or uncacheable";
+        let query_cache_lookups = IntCounterVec::new(Opts::new("woad_query_cache_lookups_total", help), &["outcome"])?;
+        registry.register(Box::new(query_cache_lookups.clone()))?;
         registry.register(Box::new(registrations.clone()))?;
         registry.register(Box::new(scim_ignored.clone()))?;
         registry.register(Box::new(throttled.clone()))?;
@@ -259,6 +264,7 @@ impl Metrics {
             identity_sources,
             forward_auth_checks,
             bounded_staleness_reads,
+            query_cache_lookups,
         })
     }
 
@@ -311,6 +317,18 @@ impl Metrics {
     /// Counts a read that used local state within a client's maximum staleness.
     pub(crate) fn record_bounded_staleness_read(&self) {
         self.bounded_staleness_reads.inc();
+    }
+
+    /// Returns a function that counts lookups in the query cache.
+    pub(crate) fn query_cache_observer(&self) -> impl Fn(LookupOutcome) + Send + Sync + use<> {
+        let [hits, misses, rejected, uncacheable] = ["hit", "miss", "rejected", "uncacheable"]
+            .map(|outcome| self.query_cache_lookups.with_label_values(&[outcome]));
+        move |outcome| match outcome {
+            LookupOutcome::Hit => hits.inc(),
+            LookupOutcome::Miss => misses.inc(),
+            LookupOutcome::Rejected => rejected.inc(),
+            LookupOutcome::Uncacheable => uncacheable.inc(),
+        }
     }
 
     /// Counts a request that was rejected by a rate limit. `kind` is the label value: `client` or `person`.

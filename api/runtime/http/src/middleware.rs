@@ -2,7 +2,6 @@
 
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
-use std::time::Instant;
 
 use axum::Router;
 use axum::extract::{MatchedPath, Request};
@@ -41,6 +40,16 @@ pub const DOUBLE_SLASH_PATHS: [&str; 4] =
 /// [`Routes::allow_double_slash`](crate::Routes::allow_double_slash).
 const DOUBLE_SLASH_PREFIXES: [&str; 2] = ["//scim/", "//iam/"];
 
+/// Marks a response whose handler has logged a line with all fields of the access log, so that no second one is written.
+#[derive(Clone, Copy, Debug)]
+pub struct AccessLogged;
+
+/// The state of the middleware. It is shared because the router clones it several times per request.
+struct MiddlewareState {
+    responder: RejectionResponder,
+    metrics: Metrics,
+}
+
 /// Wraps a router so that every request passes this module's checks. `responder` determines how rejections are
 /// rendered.
 pub fn wrap(router: Router, responder: impl Into<RejectionResponder>, metrics: Metrics) -> Router {
@@ -55,8 +64,8 @@ pub fn wrap_with_realms(
     realms: Option<Services>,
 ) -> Router {
     let issuer_routes = realms.map(|services| (services, router.clone()));
-    let responder: Arc<RejectionResponder> = Arc::new(responder.into());
-    let fallback_responder = Arc::clone(&responder);
+    let state = Arc::new(MiddlewareState { responder: responder.into(), metrics });
+    let fallback_state = Arc::clone(&state);
     router
         .fallback(move |request: Request| async move {
             let context = request.extensions().get::<RequestContext>().cloned();
@@ -68,20 +77,13 @@ pub fn wrap_with_realms(
                 return issuer_path::dispatch(routes, Request::from_parts(parts, body), route, uri).await;
             }
             drop(body);
-            fallback_responder.reject(HttpRequestError::NotFound, &context, &parts.uri, &parts.headers).await
+            fallback_state.responder.reject(HttpRequestError::NotFound, &context, &parts.uri, &parts.headers).await
         })
-        .layer(from_fn(move |request: Request, next: Next| {
-            handle_request(Arc::clone(&responder), metrics.clone(), request, next)
-        }))
+        .layer(from_fn(move |request: Request, next: Next| handle_request(Arc::clone(&state), request, next)))
 }
 
-async fn handle_request(
-    responder: Arc<RejectionResponder>,
-    metrics: Metrics,
-    request: Request,
-    next: Next,
-) -> Response {
-    let start = Instant::now();
+async fn handle_request(state: Arc<MiddlewareState>, request: Request, next: Next) -> Response {
+    let MiddlewareState { responder, metrics } = &*state;
     let (mut request, leftover) = BodyDrain::watch(request);
     let peer = request.extensions().get::<Peer>().copied().unwrap_or(Peer::Unknown);
     let mut context = RequestContext::new(peer);
@@ -97,7 +99,7 @@ async fn handle_request(
     let mut response = match checked {
         Err(rejection) => {
             let (parts, body) = request.into_parts();
-            let response = responder.reject(rejection, &context, &parts.uri, &parts.headers).await;
+            let response = Box::pin(responder.reject(rejection, &context, &parts.uri, &parts.headers)).await;
             drop(body);
             response
         }
@@ -116,12 +118,12 @@ async fn handle_request(
                     if method == Method::GET && response.status() == StatusCode::METHOD_NOT_ALLOWED =>
                 {
                     let (uri, headers) = *page_head;
-                    responder.reject(HttpRequestError::MethodNotAllowed, &context, &uri, &headers).await
+                    Box::pin(responder.reject(HttpRequestError::MethodNotAllowed, &context, &uri, &headers)).await
                 }
                 (Ok(response), _) => response,
                 (Err(_), Some(page_head)) => {
                     let (uri, headers) = *page_head;
-                    responder.reject(HttpRequestError::Internal, &context, &uri, &headers).await
+                    Box::pin(responder.reject(HttpRequestError::Internal, &context, &uri, &headers)).await
                 }
                 (Err(_), None) => HttpRequestError::Internal.respond(format),
             };
@@ -142,8 +144,11 @@ async fn handle_request(
     }
     let routed = response.extensions().get::<ResolvedRoute>().map_or("other", |routed| routed.0);
     let route = route.as_ref().map_or(routed, |route| strip_double_slash(route.as_str()));
-    let elapsed = start.elapsed();
+    let elapsed = context.elapsed();
     metrics.record_response(route, &method, response.status(), elapsed);
+    if response.extensions().get::<AccessLogged>().is_some() {
+        return response;
+    }
     let micros = u64::try_from(elapsed.as_micros()).unwrap_or(u64::MAX);
     let ip = context.client_ip().map(tracing::field::display);
     span.in_scope(|| {
@@ -214,13 +219,16 @@ fn strip_double_slash(path: &str) -> &str {
 /// delimiters because a client ID may contain them.
 fn is_canonical(path: &str, format: ErrorFormat) -> bool {
     const ENCODED: [&str; 5] = ["%00", "%2f", "%5c", "%2e", "%25"];
-    let lower = path.to_ascii_lowercase();
     let encoded = if format == ErrorFormat::Problem { ENCODED.get(..1) } else { Some(ENCODED.as_slice()) };
+    let has_encoded_delimiter = path.contains('%') && {
+        let lower = path.to_ascii_lowercase();
+        encoded.unwrap_or_default().iter().any(|bad| lower.contains(bad))
+    };
     path.starts_with('/')
-        && !lower.contains("//")
-        && !lower.contains([';', '\\'])
-        && !encoded.unwrap_or_default().iter().any(|bad| lower.contains(bad))
-        && lower.split('/').all(|segment| segment != "." && segment != "..")
+        && !path.contains("//")
+        && !path.contains([';', '\\'])
+        && !has_encoded_delimiter
+        && path.split('/').all(|segment| segment != "." && segment != "..")
 }
 
 #[cfg(test)]

@@ -1,5 +1,7 @@
 //! Support for routes where authentication is optional, and signed-in users see more.
 
+use std::sync::Arc;
+
 use http::request::Parts;
 use raft_store_core::{AbortError, Freshness, StoreError, StoredRecord, View};
 use serde::Deserialize;
@@ -53,7 +55,7 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for OptionalAuthCall {
         {
             let call = BearerCall::authenticate(services, incoming, TokenLocation::Header, ErrorFormat::OAuth).await?;
             let caller = call.caller();
-            return Ok(Self { incoming: call.incoming, realm: call.realm, caller, secret: None });
+            return Ok(Self { incoming: call.incoming, realm: Arc::unwrap_or_clone(call.realm), caller, secret: None });
         }
         let realm =
             host::resolve_realm(services, &incoming.context, &incoming.parts).await.map_err(reject_unknown_realm)?;

@@ -63,6 +63,12 @@ pub trait RouteRequirement<S>: Sized + Send {
 
 type BoxedHandler<S> = Arc<dyn Fn(S, Request) -> BoxFuture<'static, Response> + Send + Sync>;
 
+/// Boxes the future of a requirement, so that its code is compiled once and not into each of a thousand routes.
+#[inline(never)]
+fn admit<'a, S, C: RouteRequirement<S> + 'a>(state: &'a S, request: Request) -> BoxFuture<'a, Result<C, Rejection>> {
+    Box::pin(C::admit(state, IncomingRequest::new(request)))
+}
+
 /// A method and path template, with the route's requirement and handler.
 pub struct Route<S> {
     method: Method,
@@ -90,7 +96,7 @@ impl<S: Clone + Send + Sync + 'static> Route<S> {
         let handler: BoxedHandler<S> = Arc::new(move |state: S, request| {
             let handler = handler.clone();
             Box::pin(async move {
-                match C::admit(&state, IncomingRequest::new(request)).await {
+                match admit::<S, C>(&state, request).await {
                     Ok(call) => handler(state, call).await.into_response(),
                     Err(rejection) => rejection.into_response(),
                 }

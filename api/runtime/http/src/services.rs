@@ -18,6 +18,7 @@ use woad_identity::events::rejection::RejectionCounter;
 use woad_identity::events::stats::{ClientTokenCounter, UsageCounter};
 use woad_identity::lifecycle::activity::ActivityTracker;
 use woad_identity::opaque_token::TokenHash;
+use woad_identity::query_cache::QueryCache;
 use woad_identity::realms::realm::{HostName, Realms};
 use woad_identity::tokens::keys::KeyCache;
 use woad_identity::transaction_step::{self, HandlerError};
@@ -85,6 +86,8 @@ pub struct ServicesInner {
     pub store: Store,
     /// A cache of parsed keys.
     pub keys: Arc<KeyCache>,
+    /// The results of the queries that requests repeat most often.
+    pub query_cache: Arc<QueryCache>,
     /// The source of random bytes.
     pub random: Arc<dyn RandomSource>,
     /// The HTTP metrics.
@@ -112,7 +115,7 @@ pub struct ServicesInner {
     /// The reader of archived audit events. With `None`, they cannot be read.
     pub archive_reader: Option<Arc<dyn ArchiveReader>>,
     /// A cache of the realms of recently requested hosts.
-    pub(crate) realms_by_host: Arc<ViewCache<HostName, StoredRecord<Realms>>>,
+    pub(crate) realms_by_host: Arc<ViewCache<HostName, Arc<StoredRecord<Realms>>>>,
     /// A cache of the revision of each realm's logo, if it has one.
     pub(crate) logo_revisions: Arc<ViewCache<RealmId, Option<Revision>>>,
     /// Caches, for each client ID from an ambiguous Basic header, whether that client omits the form encoding.
@@ -162,6 +165,7 @@ impl Services {
         Self(Arc::new(ServicesInner {
             store,
             keys: Arc::new(KeyCache::default()),
+            query_cache: Arc::new(QueryCache::new(metrics.query_cache_observer())),
             random: Arc::new(SystemRandom),
             password_pool: PasswordPool::with_defaults(metrics.clone()),
             throttle: Arc::new(Throttle::new(AUTH_FAILURE_LIMITS)),

@@ -42,7 +42,7 @@ impl AccessDeniedPage {
     /// Builds the page. `continuation` resumes the request after another user has signed in.
     pub(crate) fn build(
         page_request: &PageRequest,
-        read: &impl Read,
+        read: &dyn Read,
         denial: &ClientAccessDenial,
         session: &LiveSession,
         continuation: &str,

@@ -251,7 +251,7 @@ async fn respond(
 /// Returns the page layout with the navigation menu.
 fn layout_with_menu(
     page_request: &PageRequest,
-    read: &impl Read,
+    read: &dyn Read,
     session: &LiveSession,
 ) -> Result<PageLayout, AbortError> {
     let caller = page_request.call.caller(Some(session));
@@ -268,7 +268,7 @@ fn layout_with_menu(
 
 /// Returns the continuation for the sign-in page: the pending one if there is one, or else one that returns here.
 fn login_continuation(
-    read: &impl Read,
+    read: &dyn Read,
     page_request: &PageRequest,
     continuation: Option<&str>,
 ) -> Result<String, AbortError> {
@@ -306,7 +306,7 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
 }
 
 pub(crate) fn load_current(
-    read: &impl Read,
+    read: &dyn Read,
     page_request: &PageRequest,
 ) -> Result<Option<AcceptableUsePolicy>, AbortError> {
     aup::get(read, &page_request.call.realm.key)

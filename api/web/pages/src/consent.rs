@@ -126,7 +126,7 @@ async fn attach_document(
 
 fn next_step(
     page_request: &PageRequest,
-    read: &impl Read,
+    read: &dyn Read,
     pending: &PendingAuthorization,
 ) -> Result<ConsentStep, AbortError> {
     let realm = &page_request.call.realm;
@@ -157,7 +157,7 @@ fn next_step(
 
 fn build_page(
     page_request: &PageRequest,
-    read: &impl Read,
+    read: &dyn Read,
     pending: &PendingAuthorization,
     prompt: &ConsentPrompt,
     session: &LiveSession,

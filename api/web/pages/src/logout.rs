@@ -60,7 +60,7 @@ struct LogoutContext {
     session: Option<LiveSession>,
 }
 
-fn load_context(page_request: &PageRequest, read: &impl Read, form: &Form) -> Result<LogoutContext, AbortError> {
+fn load_context(page_request: &PageRequest, read: &dyn Read, form: &Form) -> Result<LogoutContext, AbortError> {
     let logout =
         logout::evaluate(read, &page_request.call.realm, &page_request.services.keys, &parse_logout_request(form))?;
     Ok(LogoutContext { logout, session: page_request.session_to_terminate(read)? })
@@ -86,7 +86,7 @@ pub(crate) async fn show(services: Services, SessionlessCall(call): SessionlessC
 
 fn build_page(
     page_request: &PageRequest,
-    read: &impl Read,
+    read: &dyn Read,
     logout: &ValidatedLogout,
     session: &LiveSession,
 ) -> Result<LogoutPage, AbortError> {

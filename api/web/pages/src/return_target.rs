@@ -29,14 +29,14 @@ pub(crate) struct PendingAuthorization {
 
 impl PendingAuthorization {
     /// Verifies a continuation; `None` if it does not belong to this realm, or is older than [`REQUEST_LIFETIME`].
-    pub(crate) fn open(read: &impl Read, realm: &StoredRecord<Realms>, text: &str) -> Result<Option<Self>, AbortError> {
+    pub(crate) fn open(read: &dyn Read, realm: &StoredRecord<Realms>, text: &str) -> Result<Option<Self>, AbortError> {
         Self::open_with(read, realm, text, |payload| Ok(AuthorizationRequest::from_bytes(payload)))
     }
 
     /// Opens a continuation and loads the whole of a pushed request, of which the continuation holds only a part;
     /// `None` in any browser but the one that opened the request.
     pub(crate) fn resume(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         text: &str,
         browser_token: Option<&TokenHash>,
@@ -45,7 +45,7 @@ impl PendingAuthorization {
     }
 
     fn open_with(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         text: &str,
         request: impl FnOnce(&[u8]) -> Result<Option<AuthorizationRequest>, AbortError>,
@@ -109,7 +109,7 @@ pub(crate) enum ReturnTarget {
 
 impl ReturnTarget {
     /// Verifies a continuation; `None` if it does not belong to this realm, or is older than [`REQUEST_LIFETIME`].
-    pub(crate) fn open(read: &impl Read, realm: &StoredRecord<Realms>, text: &str) -> Result<Option<Self>, AbortError> {
+    pub(crate) fn open(read: &dyn Read, realm: &StoredRecord<Realms>, text: &str) -> Result<Option<Self>, AbortError> {
         if let Some(pending) = PendingAuthorization::open(read, realm, text)? {
             return Ok(Some(Self::Authorization(Box::new(pending))));
         }
@@ -126,7 +126,7 @@ impl ReturnTarget {
 
     /// Creates a continuation that returns to one of our pages after the sign-in page.
     pub(crate) fn create_page_continuation(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         address: &str,
     ) -> Result<String, AbortError> {

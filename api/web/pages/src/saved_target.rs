@@ -25,7 +25,7 @@ pub(crate) fn save(mut response: Response, continuation: &str) -> Response {
 }
 
 /// Returns the destination in the page's URL or else the saved one, if it is still valid.
-pub(crate) fn load(page_request: &PageRequest, read: &impl Read) -> Result<Option<ReturnTarget>, AbortError> {
+pub(crate) fn load(page_request: &PageRequest, read: &dyn Read) -> Result<Option<ReturnTarget>, AbortError> {
     let call = &page_request.call;
     let continuation = call.query.get("continue").or_else(|| call.cookie(cookie::RETURN_TARGET));
     continuation.map_or(Ok(None), |continuation| ReturnTarget::open(read, &call.realm, continuation))
@@ -45,7 +45,7 @@ pub(crate) async fn sign_in_url(page_request: &PageRequest) -> Result<String, Pa
 }
 
 /// Returns the continuation of the destination that [`load`] finds; empty if there is none.
-pub(crate) fn load_continuation(page_request: &PageRequest, read: &impl Read) -> Result<String, AbortError> {
+pub(crate) fn load_continuation(page_request: &PageRequest, read: &dyn Read) -> Result<String, AbortError> {
     Ok(load(page_request, read)?.map_or_default(|target| target.continuation().to_owned()))
 }
 

@@ -174,7 +174,7 @@ impl AuthenticatedRequest {
     ///
     /// # Errors
     /// When the permission is denied, or storage fails.
-    pub fn authorize_read<'a, R: Read>(
+    pub fn authorize_read<'a, R: Read + ?Sized>(
         &'a self,
         read: &'a R,
         permission: Permission,
@@ -187,7 +187,7 @@ impl AuthenticatedRequest {
     ///
     /// # Errors
     /// When the session is no longer valid, or storage fails.
-    pub fn has_permission(&self, read: &impl Read, permission: Permission) -> Result<bool, AbortError> {
+    pub fn has_permission(&self, read: &dyn Read, permission: Permission) -> Result<bool, AbortError> {
         Ok(access::check_permissions(read, self.realm(), &self.caller, &[permission])? == [true])
     }
 

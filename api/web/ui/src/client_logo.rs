@@ -29,7 +29,7 @@ pub fn url(client: &StoredRecord<Clients>) -> Option<String> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn load_url(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<Option<String>, AbortError> {
+pub fn load_url(read: &dyn Read, realm: &RealmId, id: &ClientId) -> Result<Option<String>, AbortError> {
     Ok(client::load_logo_hash(read, realm, id)?.map(|hash| build_url(id, &hash)))
 }
 

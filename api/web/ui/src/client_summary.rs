@@ -97,7 +97,7 @@ pub fn render_warning(lang: Lang, client: &StoredRecord<Clients>, organisation: 
 /// # Errors
 /// When storage fails.
 pub fn render_audiences(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     lang: Lang,
     values: &[String],

@@ -60,7 +60,7 @@ impl FlashMessage {
     }
 
     /// Encodes the message as a URL parameter that is valid only for this user.
-    pub(crate) fn encode(&self, read: &impl Read, realm: &RealmId, user_id: UserId) -> Result<String, AbortError> {
+    pub(crate) fn encode(&self, read: &dyn Read, realm: &RealmId, user_id: UserId) -> Result<String, AbortError> {
         let mut truncated = self.clone();
         let omitted = truncated.text.len().saturating_sub(MAX_LINES);
         if omitted > 0 {
@@ -74,7 +74,7 @@ impl FlashMessage {
     /// Decodes what [`encode`](Self::encode) produced for this user. Returns `None` if it is invalid, has expired, or
     /// is for another user.
     pub(crate) fn decode(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         user_id: UserId,
         text: &str,

@@ -73,7 +73,7 @@ impl PageLayout {
     ///
     /// # Errors
     /// When the store is unavailable.
-    pub fn for_request(read: &impl Read, call: &PageCall, lang: Lang) -> Result<Self, AbortError> {
+    pub fn for_request(read: &dyn Read, call: &PageCall, lang: Lang) -> Result<Self, AbortError> {
         let logo_revision = realm::get_logo(read, &call.realm.key)?.map(|logo| logo.revision);
         Ok(Self {
             languages: language_switcher::list_links(call, lang),

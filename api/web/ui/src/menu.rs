@@ -198,7 +198,7 @@ impl Menu {
     /// # Errors
     /// When the session is no longer valid, or storage fails.
     pub fn for_session(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         lang: Lang,
         session: &LiveSession,

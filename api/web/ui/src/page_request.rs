@@ -117,7 +117,7 @@ impl PageRequest {
 
     /// Denies the request if the realm is deleted. The request's host was resolved in this replica's state, which may
     /// lag behind.
-    fn require_realm(&self, read: &impl Read) -> Result<(), AbortError> {
+    fn require_realm(&self, read: &dyn Read) -> Result<(), AbortError> {
         let stored = realm::get(read, &self.call.realm.key)?;
         stored.map(drop).ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))
     }
@@ -134,7 +134,7 @@ impl PageRequest {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn layout(&self, read: &impl Read) -> Result<PageLayout, AbortError> {
+    pub fn layout(&self, read: &dyn Read) -> Result<PageLayout, AbortError> {
         Ok(PageLayout { outcome: self.notice.clone(), ..PageLayout::for_request(read, &self.call, self.lang)? })
     }
 
@@ -143,7 +143,7 @@ impl PageRequest {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn session(&self, read: &impl Read) -> Result<Option<LiveSession>, AbortError> {
+    pub fn session(&self, read: &dyn Read) -> Result<Option<LiveSession>, AbortError> {
         let Some(hash) = &self.call.session else { return Ok(None) };
         match session::validate(read, &self.call.realm.key, hash)?.ok() {
             Some(own) if self.call.is_user_view => Ok(user_view::resolve(read, &own)?.or(Some(own))),
@@ -156,7 +156,7 @@ impl PageRequest {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn session_to_terminate(&self, read: &impl Read) -> Result<Option<LiveSession>, AbortError> {
+    pub fn session_to_terminate(&self, read: &dyn Read) -> Result<Option<LiveSession>, AbortError> {
         let Some(hash) = &self.call.presented_session else { return Ok(None) };
         Ok(session::validate_ignoring_blockers(read, &self.call.realm.key, hash)?.ok())
     }

@@ -92,7 +92,7 @@ impl CustomScopeDescriptions {
     ///
     /// # Errors
     /// When the store is unavailable.
-    pub fn load(read: &impl Read, realm: &RealmId) -> Result<Self, AbortError> {
+    pub fn load(read: &dyn Read, realm: &RealmId) -> Result<Self, AbortError> {
         let custom = realm_scope::list(read, realm)?.into_iter().map(|scope| scope.row);
         let described = custom.filter(|scope| !scope.description.is_empty());
         let scopes = described.map(|scope| CustomScope {

@@ -188,7 +188,7 @@ impl DeliveryAttempt<'_> {
 
 /// Loads the realm's logo if the message is an email that shows it.
 fn load_logo(
-    read: &impl Read,
+    read: &dyn Read,
     key: &MessageKey,
     content: Option<&MessageContent>,
 ) -> Result<Option<Vec<u8>>, AbortError> {

@@ -1,9 +1,9 @@
 //! A read-only view of an evaluated transaction, for audit observers.
 
 use super::{Tx, decode};
+use crate::abort::AbortError;
 use crate::key::Key;
 use crate::layout;
-use crate::read::AbortError;
 use crate::table::Table;
 use crate::view::View;
 

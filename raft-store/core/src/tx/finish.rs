@@ -3,9 +3,10 @@
 use prost::Message;
 
 use super::{PendingWrite, Tx};
+use crate::abort::{AbortCause, AbortError};
 use crate::ids::{AttemptId, Timestamp};
 use crate::limits::{MAX_ENTRY_BYTES, MAX_GUARDS, MAX_MUTATIONS};
-use crate::read::{AbortCause, AbortError, Read};
+use crate::read::Read;
 use crate::wire::{self, guard, mutation};
 
 impl Tx<'_> {

@@ -2,10 +2,11 @@
 //! been erased.
 
 use super::Tx;
+use crate::abort::AbortError;
 use crate::ids::ClusterLevel;
 use crate::key::Key;
 use crate::layout;
-use crate::read::{AbortError, Read as _};
+use crate::read::Read as _;
 use crate::table::{Marker, RecordSet};
 
 impl Tx<'_> {

@@ -1,11 +1,12 @@
 //! Writes markers, sealed fields and audit chains that come from another store.
 
 use super::Tx;
+use crate::abort::{AbortCause, AbortError};
 use crate::audit::{AuditChain, ChainBase, StoredEvent};
 use crate::ids::{ClusterLevel, MarkerId};
 use crate::kv::Keyspace;
 use crate::layout;
-use crate::read::{AbortCause, AbortError, Read as _};
+use crate::read::Read as _;
 use crate::seal::SealedValue;
 use crate::table::Table;
 use crate::view::SealedField;
@@ -33,7 +34,7 @@ impl Tx<'_> {
     pub fn reseal<T: Table>(&self, key: &T::Key, fields: &mut [u8], sealed: &SealedField) -> Result<(), AbortError> {
         let invalid_range = || AbortError::corrupt("position of a sealed field");
         let ciphertext = fields.get_mut(sealed.range.clone()).ok_or_else(invalid_range)?;
-        if self.open::<T>(key, &SealedValue(ciphertext.to_vec())).is_ok_and(|opened| opened == sealed.plaintext) {
+        if self.unseal::<T>(key, &SealedValue(ciphertext.to_vec())).is_ok_and(|opened| opened == sealed.plaintext) {
             return Ok(());
         }
         let SealedValue(resealed) = self.seal::<T>(key, &sealed.plaintext)?;

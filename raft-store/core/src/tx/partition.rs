@@ -3,13 +3,14 @@
 use std::ops::RangeInclusive;
 
 use super::Tx;
+use crate::abort::{AbortCause, AbortError};
 use crate::audit::{AuditChain, MAX_PRUNED};
 use crate::ids::{ClusterLevel, MarkerId, SetId};
 use crate::key::Key;
 use crate::kv::{Keyspace, prefix_end};
 use crate::layout::{self, KeyKind};
 use crate::limits::MAX_MUTATIONS;
-use crate::read::{AbortCause, AbortError, Read as _};
+use crate::read::Read as _;
 use crate::table::Table;
 use crate::wire::mutation;
 

@@ -1,105 +1,97 @@
 //! Reads within a transaction, and the guards that they record.
 
-use zeroize::Zeroizing;
-
-use super::Tx;
-use crate::backfill;
+use super::{PendingWrite, Tx};
+use crate::abort::AbortError;
 use crate::ids::{ClusterLevel, Revision, Timestamp};
-use crate::key::Key;
 use crate::kv::Keyspace;
 use crate::layout;
-use crate::read::{AbortError, Read};
-use crate::seal::SealedValue;
-use crate::table::{Marker, RecordSet, StoredRecord, Table, UniqueIndex, is_index_declared};
-use crate::view::{View, load_first};
+use crate::raw_read::{RawRead, RawRecord, SetKeys, SetLocation};
+use crate::read::Read;
+use crate::view::View;
+
+impl Tx<'_> {
+    /// Reads back this transaction's own write of a record.
+    fn read_own_write(&self, pending: &PendingWrite) -> Option<RawRecord> {
+        let PendingWrite::Put { fields, expires_at } = pending else { return None };
+        let raw = RawRecord { revision: Revision::UNCOMMITTED, expires_at: *expires_at, fields: fields.clone() };
+        raw.is_live(self.view.now()).then_some(raw)
+    }
+}
+
+impl RawRead for Tx<'_> {
+    fn read_record(&self, key: &[u8]) -> Result<Option<RawRecord>, AbortError> {
+        if let Some(pending) = self.rows.get(key) {
+            return Ok(self.read_own_write(pending));
+        }
+        Ok(self.read_base(key)?.filter(|raw| raw.is_live(self.view.now())))
+    }
+
+    fn read_index_target(&self, key: Vec<u8>) -> Result<Option<Vec<u8>>, AbortError> {
+        if let Some(pending) = self.index.get(&key) {
+            return Ok(pending.clone());
+        }
+        let value = self.view.kv.get(Keyspace::State, &key)?;
+        // An index entry changes only together with its record, which is guarded when it is read. Only a missing entry
+        // needs its own guard.
+        if value.is_none() {
+            self.guard(key, None);
+        }
+        Ok(value.map(|value| layout::parse_index_target(&value).to_vec()))
+    }
+
+    fn read_touched(&self, key: Vec<u8>) -> Result<Option<Revision>, AbortError> {
+        if self.touched_keys.contains(&key) {
+            return Ok(Some(Revision::UNCOMMITTED));
+        }
+        let revision = self.view.get_revision(&key)?;
+        self.guard(key, revision);
+        Ok(revision)
+    }
+
+    /// Guards the set's epoch: if another transaction adds, removes or changes one of the records, this one conflicts.
+    fn list_members(&self, set: &SetLocation, limit: usize) -> Result<SetKeys, AbortError> {
+        self.guard(set.epoch_key.clone(), self.view.get_revision(&set.epoch_key)?);
+        self.member_keys(set, limit)
+    }
+
+    /// A member needs no guard of its own, because the set's epoch covers it.
+    fn read_member(&self, _: &SetLocation, key: &[u8]) -> Result<Option<RawRecord>, AbortError> {
+        if let Some(pending) = self.rows.get(key) {
+            return Ok(self.read_own_write(pending));
+        }
+        let raw = self.view.get_raw(key)?.ok_or_else(|| AbortError::corrupt("index without record"))?;
+        self.guard_time(&raw);
+        Ok(raw.is_live(self.view.now()).then_some(raw))
+    }
+}
 
 impl Read for Tx<'_> {
     fn unguarded(&self) -> &View<'_> {
         &self.view
     }
 
-    fn get<T: Table>(&self, key: &T::Key) -> Result<Option<StoredRecord<T>>, AbortError> {
-        let physical = layout::row_key(T::ID, &key.to_bytes());
-        if let Some(pending) = self.rows.get(&physical) {
-            return self.read_own_write::<T>(pending, key);
-        }
-        let raw = self.read_base(&physical)?;
-        raw.filter(|raw| raw.is_live(self.view.now())).map(|raw| raw.decode(key.clone())).transpose()
-    }
-
-    fn find<U: UniqueIndex>(&self, key: &U::Key) -> Result<Option<StoredRecord<U::Table>>, AbortError> {
-        const { assert!(U::UNIQUE && is_index_declared::<U>(), "not a unique index of its table") }
-        let physical = layout::index_key(U::ID, &key.to_bytes());
-        let holder = if let Some(pending) = self.index.get(&physical) {
-            pending.clone()
-        } else {
-            let value = self.view.kv.get(Keyspace::State, &physical)?;
-            // An index entry changes only together with its record, and `get` guards the record. Only a missing entry
-            // needs its own guard.
-            if value.is_none() {
-                self.guard(physical, None);
-            }
-            value.map(|value| layout::parse_index_target(&value).to_vec())
-        };
-        holder.map_or(Ok(None), |record_key| self.get::<U::Table>(&<U::Table as Table>::Key::from_bytes(&record_key)?))
-    }
-
-    fn first<S: RecordSet>(
-        &self,
-        set_prefix: &S::Prefix,
-        limit: usize,
-    ) -> Result<Vec<StoredRecord<S::Table>>, AbortError> {
-        let encoded_prefix = set_prefix.to_bytes();
-        let out = load_first(
-            limit,
-            |count| self.guarded_member_keys::<S>(&encoded_prefix, count),
-            |key| self.load_member::<S::Table>(key),
-        )?;
-        debug_assert!(
-            out.iter().all(|record| S::prefixes(&record.key, &record.row)
-                .iter()
-                .any(|prefix| prefix.to_bytes() == encoded_prefix)),
-            "set {}: a record is stored under a prefix that its `prefixes` function does not return",
-            S::ID
-        );
-        Ok(out)
-    }
-
-    fn count_bound<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<usize, AbortError> {
-        Ok(self.guarded_member_keys::<S>(&set_prefix.to_bytes(), usize::MAX)?.keys.len())
-    }
-
-    fn epoch<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<Option<Revision>, AbortError> {
-        backfill::ensure_set_readable::<S>(self)?;
-        let physical = layout::epoch_key(S::ID, &set_prefix.to_bytes());
-        if self.touched_keys.contains(&physical) {
-            return Ok(Some(Revision::UNCOMMITTED));
-        }
-        let revision = self.view.epoch::<S>(set_prefix)?;
-        self.guard(physical, revision);
-        Ok(revision)
-    }
-
-    fn marker<M: Marker>(&self, key: &M::Key) -> Result<Option<Revision>, AbortError> {
-        let physical = layout::marker_key(M::ID, &key.to_bytes());
-        if self.touched_keys.contains(&physical) {
-            return Ok(Some(Revision::UNCOMMITTED));
-        }
-        let revision = self.view.marker::<M>(key)?;
-        self.guard(physical, revision);
-        Ok(revision)
-    }
-
-    fn open<T: Table>(&self, key: &T::Key, sealed: &SealedValue) -> Result<Zeroizing<Vec<u8>>, AbortError> {
-        self.view.open::<T>(key, sealed)
+    fn as_dyn(&self) -> &dyn Read {
+        self
     }
 
     fn now(&self) -> Timestamp {
         self.view.now()
     }
 
+    fn has_passed(&self, deadline: Timestamp) -> bool {
+        self.view.has_passed(deadline)
+    }
+
     fn revision(&self) -> Revision {
         self.view.revision()
+    }
+
+    fn has_applied(&self, revision: Revision) -> bool {
+        self.view.has_applied(revision)
+    }
+
+    fn incarnation(&self) -> u64 {
+        self.view.incarnation()
     }
 
     fn level(&self) -> ClusterLevel {

@@ -6,11 +6,11 @@ use std::ops::{Range, RangeInclusive};
 use zeroize::Zeroizing;
 
 use super::View;
+use crate::abort::AbortError;
 use crate::ids::MarkerId;
 use crate::key::Key;
 use crate::kv::{Keyspace, prefix_end};
 use crate::layout::{self, KeyKind};
-use crate::read::{AbortError, Read as _};
 use crate::row::list_delimited_fields;
 use crate::seal::SealedValue;
 use crate::table::Table;
@@ -67,7 +67,7 @@ impl View<'_> {
             for field in fields.get(message.clone()).and_then(list_delimited_fields).unwrap_or_default() {
                 let range = message.start + field.start..message.start + field.end;
                 let value = SealedValue(fields.get(range.clone()).unwrap_or_default().to_vec());
-                match self.open::<T>(key, &value) {
+                match self.unseal::<T>(key, &value) {
                     Ok(plaintext) => found.push(SealedField { range, plaintext }),
                     Err(_) if depth < MAX_DEPTH => messages.push((range, depth + 1)),
                     Err(_) => {}

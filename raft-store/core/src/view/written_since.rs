@@ -1,11 +1,13 @@
 //! Lists the records and markers that were written after a revision, at a cost that depends on their number.
 
-use super::{RawRecord, View};
+use super::View;
+use crate::abort::AbortError;
 use crate::ids::Revision;
 use crate::key::Key;
 use crate::kv::{Keyspace, KvPair, prefix_end};
 use crate::layout;
-use crate::read::{AbortError, Read as _};
+use crate::raw_read::RawRecord;
+use crate::read::Read as _;
 use crate::table::{Marker, StoredRecord, Table};
 
 /// A query for one page of the keys under a prefix that were written after a revision.
@@ -44,7 +46,7 @@ impl View<'_> {
         let page = self.pairs_written_since(&layout::row_key(T::ID, &[]), query)?;
         let mut items = Vec::new();
         for (key, value) in &page.items {
-            let raw = RawRecord::parse(value)?;
+            let raw = RawRecord::parse(value.clone())?;
             if raw.is_live(self.now) {
                 items.push(raw.decode(T::Key::from_bytes(layout::typed_part(key))?)?);
             }

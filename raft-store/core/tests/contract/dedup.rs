@@ -26,7 +26,7 @@ fn resend_has_no_effect_and_returns_the_first_verdict() {
     let resend_outcome = replica.apply_one(&with_timestamp(&blind, 3_000));
     assert_eq!(resend_outcome, AppliedEntry { duplicate: true, ..first });
     assert_eq!(resend_outcome.timestamp, Timestamp(1_000));
-    let marker = replica.with_view(0, |view| raft_store_core::Read::marker::<NotBefore>(view, &1));
+    let marker = replica.with_view(0, |view| view.marker::<NotBefore>(&1));
     assert_eq!(marker, Some(Revision(1)));
 }
 

@@ -2,7 +2,7 @@
 
 use raft_store_core::apply::ApplyVerdict;
 use raft_store_core::limits::{MAX_ENTRY_BYTES, SWEEP_STEP};
-use raft_store_core::{AbortError, Read, Timestamp, Tx, wire};
+use raft_store_core::{AbortError, Timestamp, Tx, wire};
 use raft_store_core::{TableDescriptor, sweep};
 
 use crate::consistency::assert_consistent;

@@ -122,7 +122,7 @@ fn verdicts_as_apply_writes_them() {
     let stale = replica.build_entry(2, 1_000, 9_000, create);
     let late_entry = replica.build_entry(3, 1_000, 1_001, create);
     replica.commit(1, 1_000, create).0.unwrap();
-    let reader = replica.build_entry(4, 1_100, 9_000, |tx| raft_store_core::Read::get::<Accounts>(tx, &key(1)));
+    let reader = replica.build_entry(4, 1_100, 9_000, |tx| tx.get::<Accounts>(&key(1)));
     let other_level = TxEntry { level: 9, ..reader.clone() };
     let verdicts = [
         replica.apply_one(&with_timestamp(&stale, 1_000)).verdict,

@@ -4,7 +4,7 @@
 use prost::Message;
 use raft_store_core::backfill::{self, BackfillProgress, IndexBackfill};
 use raft_store_core::{
-    AbortError, ClusterLevel, Index, IndexId, Read, RecordSet, SetAccessPath, SetId, StoredRecord, Table, TableId, Tx,
+    AbortError, ClusterLevel, Index, IndexId, RecordSet, SetAccessPath, SetId, StoredRecord, Table, TableId, Tx,
 };
 
 use crate::replica::Replica;

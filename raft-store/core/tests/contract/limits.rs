@@ -5,7 +5,7 @@ use raft_store_core::layout;
 use raft_store_core::limits::{MAX_ENTRY_BYTES, MAX_GUARDS, MAX_MUTATIONS};
 use raft_store_core::memory::MemoryKv;
 use raft_store_core::wire::{self, guard, mutation};
-use raft_store_core::{Batch, ClusterLevel, Kv, MarkerId, Read, Revision, Tx};
+use raft_store_core::{Batch, ClusterLevel, Kv, MarkerId, Revision, Tx};
 
 use crate::replica::{Replica, with_timestamp};
 use crate::tables::{Account, Accounts, LastUse, LastUses, NotBefore, account, key};

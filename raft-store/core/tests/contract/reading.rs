@@ -9,7 +9,7 @@ use crate::tables::{
     Account, Accounts, AccountsWithAlias, ByAlias, ByEmail, ByGroup, InGroup, InRealm, NotBefore, REALM, account, key,
 };
 
-fn emails<T: Read>(read: &T) -> Result<Vec<String>, AbortError> {
+fn emails(read: &dyn Read) -> Result<Vec<String>, AbortError> {
     Ok(read.all::<InRealm>(&(REALM.to_owned(),))?.into_iter().map(|record| record.row.email).collect())
 }
 
@@ -62,7 +62,7 @@ fn a_transaction_reads_its_own_writes_in_the_order_they_will_have() {
 
 /// Compares every pair among these revisions: an old and a new row, an old and a new marker, and the epoch of the rows'
 /// set.
-fn revision_order(read: &impl Read) -> Result<Vec<std::cmp::Ordering>, AbortError> {
+fn revision_order(read: &dyn Read) -> Result<Vec<std::cmp::Ordering>, AbortError> {
     let mut revisions = vec![read.epoch::<InRealm>(&(REALM.to_owned(),))?];
     for number in [1, 2] {
         revisions.push(read.get::<Accounts>(&key(number))?.map(|stored| stored.revision));

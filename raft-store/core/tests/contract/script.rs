@@ -171,7 +171,7 @@ impl ScriptTarget for Tx<'_> {
         Read::now(self).0
     }
     fn get(&self, number: u8) -> Result<Option<AccountRow>, AbortError> {
-        Ok(Read::get::<Accounts>(self, &key(number))?.map(row))
+        Ok(<dyn Read>::get::<Accounts>(self, &key(number))?.map(row))
     }
     fn find_email(&self, email: &str) -> Result<Option<AccountRow>, AbortError> {
         Ok(self.find::<ByEmail>(&(REALM.to_owned(), email.to_owned()))?.map(row))
@@ -189,11 +189,11 @@ impl ScriptTarget for Tx<'_> {
         Ok(self.all::<AccountsWithAlias>(&(REALM.to_owned(),))?.into_iter().map(row).collect())
     }
     fn marker(&self, number: u8) -> Result<Option<u64>, AbortError> {
-        let revision = Read::marker::<NotBefore>(self, &number)?;
+        let revision = <dyn Read>::marker::<NotBefore>(self, &number)?;
         Ok(revision.map(|revision| revision.0))
     }
     fn last_use(&self, number: u8) -> Result<Option<(u64, u64)>, AbortError> {
-        Ok(Read::get::<LastUses>(self, &number)?.map(|stored| (stored.row.at, stored.revision.0)))
+        Ok(<dyn Read>::get::<LastUses>(self, &number)?.map(|stored| (stored.row.at, stored.revision.0)))
     }
     fn insert(&mut self, number: u8, row: Account) -> Result<Result<(), &'static str>, AbortError> {
         Ok(Tx::insert::<Accounts>(self, key(number), row)?.map_err(|taken| taken.index))

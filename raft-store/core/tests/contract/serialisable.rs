@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 use raft_store_core::apply::ApplyVerdict;
-use raft_store_core::{AbortError, Read, Tx};
+use raft_store_core::{AbortError, Tx};
 
 use crate::replica::{Replica, with_timestamp};
 use crate::script::{AccountDraft, Command};

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use proptest::prelude::*;
 use raft_store_core::apply::{AppliedEntry, ApplyVerdict};
-use raft_store_core::{AttemptId, Read, Timestamp, wire};
+use raft_store_core::{AttemptId, Timestamp, wire};
 use raft_store_core::{TableDescriptor, sweep};
 
 use crate::audit::assert_chain_valid;

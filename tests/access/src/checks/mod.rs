@@ -6,6 +6,7 @@ mod client_authentication;
 mod copy;
 mod escalation;
 mod names;
+mod query_cache;
 mod restore;
 mod self_service;
 
@@ -44,6 +45,7 @@ pub(crate) fn check_transition(world: &mut World, transition: &Transition<'_>) -
         names::check(transition)?;
     }
     admission::probe(world, transition)?;
+    query_cache::check(world)?;
     // After a sign-in, the operation that follows compares the decisions.
     let Some(snapshot) = transition.snapshot else { return Ok(()) };
     let expected = transition.after.expected_decisions();

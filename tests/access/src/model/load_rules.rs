@@ -1,6 +1,6 @@
 //! Reads the settings and policies from the store's records.
 
-use raft_store_core::{Read as _, StoredRecord, View};
+use raft_store_core::{StoredRecord, View};
 use woad_identity::GroupId;
 use woad_identity::clients::cedar_policies::{PolicyFiles, PolicySets, PolicyVersions};
 use woad_identity::protocols::oauth::exchange::policy::{ClientSelector, ExchangePolicies};

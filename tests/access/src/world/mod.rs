@@ -18,7 +18,7 @@ mod tokens;
 mod wallet;
 mod workload;
 
-use std::cell::RefCell;
+use std::cell::{LazyCell, RefCell};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::rc::Rc;
@@ -34,6 +34,7 @@ use woad_identity::clients::client::{ClientPatch, NewClient};
 use woad_identity::events::audit::AuditEventBody;
 use woad_identity::events::schedule::ScheduleCursor;
 use woad_identity::opaque_token::{OpaqueToken, TokenHash};
+use woad_identity::query_cache::QueryCache;
 use woad_identity::realms::realm::{self, Realms};
 use woad_identity::tokens::keys::KeyCache;
 use woad_identity::transaction_step::OperationError;
@@ -72,6 +73,8 @@ pub(crate) struct World {
     pub(crate) store: Arc<MemoryStore>,
     pub(crate) backup: Option<Arc<MemoryStore>>,
     pub(crate) keys: Rc<KeyCache>,
+    /// Created on first use, because most copies of the world never need it.
+    pub(crate) query_cache: Rc<LazyCell<QueryCache>>,
     pub(crate) wallet: wallet::Wallet,
     pub(crate) journal: Journal,
     /// The last name and state of every user who has ever existed.
@@ -111,6 +114,7 @@ impl World {
             store: realm.memory_store,
             backup: None,
             keys: Rc::new(KeyCache::new()),
+            query_cache: Rc::default(),
             wallet: wallet::Wallet::default(),
             journal: Journal::default(),
             known_users: BTreeMap::new(),
@@ -134,7 +138,7 @@ impl World {
 
     /// Returns an independent copy, on which a check can try things out.
     pub(crate) fn fork(&self) -> Self {
-        Self { store: self.snapshot(), journal: Journal::default(), ..self.clone() }
+        Self { store: self.snapshot(), query_cache: Rc::default(), journal: Journal::default(), ..self.clone() }
     }
 
     /// Continues on another store, with empty caches, as a restarted node would.
@@ -142,6 +146,7 @@ impl World {
         store.set_now(Timestamp(self.now));
         self.store = store;
         self.keys = Rc::new(KeyCache::new());
+        self.query_cache = Rc::default();
         self.engines.clear();
         self.schedule = ScheduleCursor::default();
         self.events_read = self.read(|view| view.audit_head(vo().as_str())).count;

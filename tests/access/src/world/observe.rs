@@ -39,7 +39,7 @@ fn to_decision_client(client: &StoredRecord<Clients>) -> DecisionClient {
     });
     let mut token = TEMPLATE.clone();
     token.client = client.key.1.clone();
-    DecisionClient::new(&token, client.clone()).unwrap()
+    DecisionClient::new(&token, client.clone().into()).unwrap()
 }
 
 struct Observer<'a> {

@@ -4,7 +4,7 @@ use prost::Message;
 use raft_store_core::kv::{Batch, Kv, WriteOp};
 use raft_store_core::memory::{MemoryKv, PlainSealer};
 use raft_store_core::wire::mutation;
-use raft_store_core::{AttemptId, Key, Keyspace, Read, Revision, Table, TableId, Timestamp, Tx, View, layout};
+use raft_store_core::{AttemptId, Key, Keyspace,  Revision, Table, TableId, Timestamp, Tx, View, layout};
 
 use crate::Target;
 

@@ -1,6 +1,7 @@
 //! Makes policy decisions for an application. The application authenticates with a token about itself, and gets
 //! decisions only from its own policies.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use raft_store_core::{AbortError, ClusterLevel, Read, Revision, StoredRecord, View};
@@ -8,6 +9,7 @@ use serde::Serialize;
 use serde_json::{Map, Value};
 use woad_identity::clients::cedar_policies::PolicySets;
 use woad_identity::clients::client::Clients;
+use woad_identity::query_cache::QueryCache;
 use woad_identity::tokens::token::VerifiedToken;
 use woad_identity::users::app_role::{CatalogueCache, RoleName};
 use woad_identity::{Caller, RealmId, RecordKey as _, UserId, access, unchecked};
@@ -71,30 +73,30 @@ impl From<DenialReason> for AccessDenial {
 
 /// An application that requests policy decisions.
 #[derive(Clone, Debug)]
-pub struct DecisionClient(StoredRecord<Clients>);
+pub struct DecisionClient(Arc<StoredRecord<Clients>>);
 
 impl DecisionClient {
     /// Wraps the client of a valid token. Returns `None` if the token may not request decisions.
     #[must_use]
-    pub fn new(token: &VerifiedToken, client: StoredRecord<Clients>) -> Option<Self> {
+    pub fn new(token: &VerifiedToken, client: Arc<StoredRecord<Clients>>) -> Option<Self> {
         access::can_request_decisions(token, client.client_id()).then_some(Self(client))
     }
 
     /// Wraps a client without checking a token, for tests.
     #[cfg(test)]
-    pub(crate) const fn new_for_test(client: StoredRecord<Clients>) -> Self {
-        Self(client)
+    pub(crate) fn new_for_test(client: StoredRecord<Clients>) -> Self {
+        Self(Arc::new(client))
     }
 
     /// Returns the client's realm and ID.
     #[must_use]
-    pub const fn key(&self) -> &(RealmId, woad_identity::ClientId) {
+    pub fn key(&self) -> &(RealmId, woad_identity::ClientId) {
         &self.0.key
     }
 
     /// Returns the revision at which the client's policies became active, which identifies the matching
     /// [`PolicyEngine`]. Returns `None` if the client has no policies.
-    pub fn policy_revision(&self, read: &impl Read) -> Result<Option<Revision>, AbortError> {
+    pub fn policy_revision(&self, read: &dyn Read) -> Result<Option<Revision>, AbortError> {
         if read.level() < ClusterLevel::RELEASE_0_3 {
             return Ok(None);
         }
@@ -102,12 +104,12 @@ impl DecisionClient {
     }
 
     /// Returns the maximum age of the state that the client accepts, according to its record in this view.
-    pub fn load_max_staleness(&self, read: &impl Read) -> Result<Duration, AbortError> {
+    pub fn load_max_staleness(&self, read: &dyn Read) -> Result<Duration, AbortError> {
         Ok(read.get::<Clients>(self.key())?.map_or(Duration::ZERO, |client| client.row.max_staleness()))
     }
 
     /// Loads the client's active policies with their revision.
-    pub fn load_policy_files(&self, read: &impl Read) -> Result<Option<(Revision, PolicySetFiles)>, AbortError> {
+    pub fn load_policy_files(&self, read: &dyn Read) -> Result<Option<(Revision, PolicySetFiles)>, AbortError> {
         let Some(set) = read.get::<PolicySets>(self.key())? else { return Ok(None) };
         Ok(PolicySetFiles::load_version(read, &set.key.0, &set.key.1, set.row.version)?
             .map(|files| (set.revision, files)))
@@ -115,7 +117,7 @@ impl DecisionClient {
 
     fn prepare<'a>(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         engine: &'a PolicyEngine,
         action: &str,
         resource: &PolicyResource,
@@ -127,7 +129,7 @@ impl DecisionClient {
 
     fn load_subject(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         engine: &PolicyEngine,
         id: &str,
     ) -> Result<Result<PolicySubject, DenialReason>, AbortError> {
@@ -143,7 +145,7 @@ impl DecisionClient {
     /// Determines who can grant a role or a group. Returns `None` if there is no role or group with this name.
     fn suggest_grant(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         is_role: bool,
         name: String,
     ) -> Result<Option<SuggestedGrant>, AbortError> {
@@ -173,16 +175,46 @@ impl DecisionClient {
     /// the same view.
     pub fn decide(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         engine: &PolicyEngine,
         user: &str,
         request: &EvaluationRequest,
+    ) -> Result<Result<(), AccessDenial>, AbortError> {
+        self.decide_for(read, engine, request, || Ok(self.load_subject(read, engine, user)?.map(Arc::new)))
+    }
+
+    /// Decides like [`decide`](Self::decide), with the user's attributes, groups and roles from a cache.
+    pub fn decide_cached(
+        &self,
+        view: &View<'_>,
+        cache: &QueryCache,
+        engine: &PolicyEngine,
+        user: &str,
+        request: &EvaluationRequest,
+    ) -> Result<Result<(), AccessDenial>, AbortError> {
+        self.decide_for(view, engine, request, || {
+            // The client's record is from the view in which its token was verified.
+            cache.get_or_run(view, (self.key(), self.0.revision, user), |view| {
+                view.depend_on(&self.0)?;
+                // The policies' schema determines which attributes refer to other users.
+                self.policy_revision(view)?;
+                self.load_subject(view, engine, user)
+            })
+        })
+    }
+
+    fn decide_for(
+        &self,
+        read: &dyn Read,
+        engine: &PolicyEngine,
+        request: &EvaluationRequest,
+        load_subject: impl FnOnce() -> Result<Result<Arc<PolicySubject>, DenialReason>, AbortError>,
     ) -> Result<Result<(), AccessDenial>, AbortError> {
         let prepared = match self.prepare(read, engine, &request.action, &request.resource, &request.context)? {
             Ok(prepared) => prepared,
             Err(policy_denial) => return Ok(Err(policy_denial.into())),
         };
-        let subject = match self.load_subject(read, engine, user)? {
+        let subject = match load_subject()? {
             Ok(subject) => subject,
             Err(reason) => return Ok(Err(reason.into())),
         };
@@ -199,7 +231,7 @@ impl DecisionClient {
     /// Returns all actions that a user may perform on a resource.
     pub fn search_actions(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         engine: &PolicyEngine,
         user: &str,
         resource: &PolicyResource,
@@ -252,7 +284,7 @@ impl DecisionClient {
 
 /// Returns the decision that a client with these policies would get for a user.
 pub fn preview_decision(
-    read: &impl Read,
+    read: &dyn Read,
     client: &StoredRecord<Clients>,
     engine: &PolicyEngine,
     user: UserId,
@@ -261,5 +293,5 @@ pub fn preview_decision(
 ) -> AuthorizationResult<Result<(), AccessDenial>> {
     find::authorize(read, client.realm_id(), caller, access::Permission::ReadRealm)?;
     let subject = unchecked::client::pairwise_subject(read, client, user)?.to_string();
-    Ok(DecisionClient(client.clone()).decide(read, engine, &subject, request)?)
+    Ok(DecisionClient(Arc::new(client.clone())).decide(read, engine, &subject, request)?)
 }

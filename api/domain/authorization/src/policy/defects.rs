@@ -41,7 +41,7 @@ impl From<PolicyDefect> for AuthorizationError {
 
 /// Returns the ID that a policy must use for the entity that `id` appears to mean.
 fn canonical_id(
-    read: &impl Read,
+    read: &dyn Read,
     client: &StoredRecord<Clients>,
     kind: &str,
     id: &str,
@@ -71,7 +71,7 @@ fn canonical_id(
 
 /// Finds the literals of these types in a file that match nothing in the realm. Reports at most 20.
 pub(super) fn find_unknown_entities(
-    read: &impl Read,
+    read: &dyn Read,
     client: &StoredRecord<Clients>,
     file: &str,
     text: &str,

@@ -73,7 +73,7 @@ pub struct ValidatedPolicyChange {
     pub(crate) test_requests: Vec<EvaluationRequest>,
 }
 
-fn active_version(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<u64, AbortError> {
+fn active_version(read: &dyn Read, realm: &RealmId, client: &ClientId) -> Result<u64, AbortError> {
     Ok(read.get::<PolicySets>(&(realm.clone(), client.clone()))?.map_or(0, |set| set.row.version))
 }
 
@@ -88,7 +88,7 @@ fn is_valid_file_name(name: &str) -> bool {
 impl PolicySetFiles {
     /// Loads a version without the text of its files.
     fn load_bindings(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         client: &ClientId,
         version: u64,
@@ -101,7 +101,7 @@ impl PolicySetFiles {
     }
 
     pub(super) fn load_version(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         client: &ClientId,
         version: u64,
@@ -118,7 +118,7 @@ impl PolicySetFiles {
 
     /// Reads the text of those policy files of a version whose bindings are relevant, without reading the others.
     pub(super) fn load_relevant_policies(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         client: &ClientId,
         version: u64,
@@ -138,7 +138,7 @@ impl PolicySetFiles {
     /// Reads the stored text of a file, with the current names of its groups.
     fn render(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         client: &ClientId,
         name: &str,
@@ -151,7 +151,7 @@ impl PolicySetFiles {
     }
 
     /// Loads the active version, which is empty if the client has no policies.
-    pub(super) fn load_active(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<Self, AbortError> {
+    pub(super) fn load_active(read: &dyn Read, realm: &RealmId, client: &ClientId) -> Result<Self, AbortError> {
         if read.level() < PolicySets::SINCE {
             return Ok(Self::default());
         }
@@ -172,7 +172,7 @@ impl PolicySetFiles {
 
     /// Reads a version of a client's policy set, or the active version if `version` is `None`.
     pub fn read(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         client: &str,
         version: Option<u64>,
@@ -189,7 +189,7 @@ impl PolicySetFiles {
 
     /// Reads the two inputs of a change: the active version, and the version that the change is based on.
     pub fn read_for_change(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         client: &str,
         change: &PolicyChange,
@@ -263,7 +263,7 @@ impl PolicyChange {
 
 impl ValidatedPolicyChange {
     /// Checks that the groups, roles and users in the changed files exist. Saving repeats this check.
-    pub fn validate_entities(&self, read: &impl Read, realm: &RealmId, client: &str) -> AuthorizationResult<()> {
+    pub fn validate_entities(&self, read: &dyn Read, realm: &RealmId, client: &str) -> AuthorizationResult<()> {
         let client = find::client(read, realm, client)?;
         for (file, text) in self.after.files.iter().filter(|(name, text)| self.before.files.get(*name) != Some(text)) {
             if let Some(defect) = find_unknown_entities(read, &client, file, text, REALM_TYPES)?.into_iter().next() {

@@ -22,7 +22,7 @@ pub(super) enum UserMatch {
 }
 
 /// Finds a user by the `sub` that the client knows. Unless the client's subjects are pairwise, the user name works too.
-pub(super) fn find_user(read: &impl Read, client: &StoredRecord<Clients>, id: &str) -> Result<UserMatch, AbortError> {
+pub(super) fn find_user(read: &dyn Read, client: &StoredRecord<Clients>, id: &str) -> Result<UserMatch, AbortError> {
     let realm = client.realm_id();
     let by_name =
         if client.row.pairwise_sector.is_empty() { unchecked::user::find_by_name(read, realm, id)? } else { None };
@@ -39,7 +39,7 @@ pub(super) fn find_user(read: &impl Read, client: &StoredRecord<Clients>, id: &s
 /// Returns the entity ID of the user that was found by `id`. A policy from release 0.3 may compare a value with a user
 /// name, and must still match.
 fn resolve_entity_id(
-    read: &impl Read,
+    read: &dyn Read,
     client: &StoredRecord<Clients>,
     engine: &PolicyEngine,
     id: &str,
@@ -57,7 +57,7 @@ impl PolicySubject {
     /// the two.
     pub(crate) fn with_resolved_users(
         mut self,
-        read: &impl Read,
+        read: &dyn Read,
         client: &StoredRecord<Clients>,
         engine: &PolicyEngine,
     ) -> Result<Self, AbortError> {
@@ -133,7 +133,7 @@ pub(crate) struct ReferencedUsers {
 impl ReferencedUsers {
     /// Loads the users regardless of their status: a suspended author is still a member of their groups.
     pub(crate) fn load(
-        read: &impl Read,
+        read: &dyn Read,
         client: &StoredRecord<Clients>,
         engine: &PolicyEngine,
         action: &str,

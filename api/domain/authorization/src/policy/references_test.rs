@@ -1,6 +1,5 @@
 //! Tests for references to groups, roles and users in policies and requests.
 
-use raft_store_core::Read as _;
 use serde_json::{Value, json};
 use woad_identity::clients::cedar_policies::{PolicyFile, PolicyFiles, PolicyVersions};
 use woad_identity::transaction_step::TransactionStep as _;

@@ -6,6 +6,7 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use serde::Deserialize;
 use woad_identity::RecordKey as _;
 use woad_identity::clients::client::Clients;
+use woad_identity::query_cache::{CachedResult, size};
 use woad_identity::unchecked;
 use woad_identity::users::app_role::CatalogueCache;
 use woad_identity::users::user::{Provenance, Users};
@@ -24,10 +25,17 @@ pub(crate) struct PolicySubject {
     pub(super) roles: Vec<String>,
 }
 
+impl CachedResult for PolicySubject {
+    fn estimated_bytes(&self) -> usize {
+        let attributes = self.attributes.iter().flat_map(|(name, value)| [name, value]);
+        size::of_strings(attributes.chain(&self.groups).chain(&self.roles).chain([&self.id]).map(String::as_str))
+    }
+}
+
 impl PolicySubject {
     /// Loads a user as this client's policies currently see them. Returns `None` if the user is blocked.
     pub(crate) fn load_if_active(
-        read: &impl Read,
+        read: &dyn Read,
         client: &StoredRecord<Clients>,
         user: &StoredRecord<Users>,
     ) -> Result<Option<Self>, AbortError> {
@@ -36,7 +44,7 @@ impl PolicySubject {
 
     /// Loads a user's attributes, groups and roles, regardless of their status.
     pub(super) fn load(
-        read: &impl Read,
+        read: &dyn Read,
         client: &StoredRecord<Clients>,
         user: &StoredRecord<Users>,
     ) -> Result<Self, AbortError> {

@@ -31,7 +31,7 @@ impl AccessFilter {
     /// Parses the filter from the report's parameters. In a report on the past, an ID may refer to an object that no
     /// longer exists.
     pub(super) fn parse(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         parameters: &ReportParameters,
         is_past: bool,

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::ops::Bound::{Excluded, Unbounded};
 
-use raft_store_core::{AbortError, Key as _, Read as _, StoredRecord, View};
+use raft_store_core::{AbortError, Key as _, StoredRecord, View};
 use woad_identity::clients::client::Clients;
 use woad_identity::listing::{ListField, RealmLists};
 use woad_identity::realms::realm::Realms;

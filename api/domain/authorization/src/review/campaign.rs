@@ -97,7 +97,7 @@ pub fn create(
 
 /// Loads an access review, if the caller may read its subject.
 pub(crate) fn load_for_reader(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     review_id: u64,
     caller: &Caller,

@@ -1,6 +1,6 @@
 //! Approves and rejects proposed role assignments.
 
-use raft_store_core::{Read, Tx};
+use raft_store_core::Tx;
 use serde_json::json;
 use woad_identity::access::{self, Permission};
 use woad_identity::users::admin_role::RoleHolder;

@@ -16,7 +16,7 @@ type GroupHolders = Vec<(String, RoleHolder)>;
 /// Returns a role and the groups that hold it without a start or an end, ordered by full name. Returns `None` if the
 /// role does not exist.
 pub fn find_with_groups(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     role: &RoleName,
     caller: &Caller,

@@ -26,10 +26,7 @@ pub struct ApplicationRoleView {
 }
 
 /// Converts a stored definition, omitting the included roles that have been deleted.
-fn to_settings<R: Read>(
-    catalogues: &mut CatalogueCache<'_, R>,
-    definition: RoleDefinition,
-) -> AuthorizationResult<RoleSettings> {
+fn to_settings(catalogues: &mut CatalogueCache<'_>, definition: RoleDefinition) -> AuthorizationResult<RoleSettings> {
     let mut includes = Vec::new();
     for (other, created_revision) in definition.includes {
         if catalogues.find_live_role(&super::parse_name(&other)?, created_revision)?.is_some() {
@@ -41,7 +38,7 @@ fn to_settings<R: Read>(
 
 /// Returns a role's definition, or `None` if the role does not exist.
 pub fn get(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     role: &RoleName,
     caller: &Caller,
@@ -54,7 +51,7 @@ pub fn get(
 
 /// Lists the names and descriptions of a client's roles. Client administrators need them to restrict access to it.
 pub fn list_descriptions(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     client: &ClientId,
     caller: &Caller,
@@ -96,7 +93,7 @@ pub fn list(
 
 /// Returns whether a role exists and, if a holder is specified, is assigned to that holder.
 pub fn is_assigned(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     role: &RoleName,
     holder: Option<RoleHolder>,

@@ -56,7 +56,7 @@ impl UnusedUsers {
 
 /// Lists the users whose end time is near or has passed, if the realm acts on it.
 pub(super) fn list_ending_users(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     lists: &RealmLists,
 ) -> Result<Vec<UserId>, AbortError> {

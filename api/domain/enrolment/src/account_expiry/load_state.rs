@@ -13,7 +13,7 @@ use woad_identity::{Caller, RealmId, RecordKey as _};
 use super::stages::{ExpiryState, LifecycleDays, LifecycleState};
 
 fn load_expiry_state(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     subject: &LifecycleSubject,
 ) -> Result<Option<ExpiryState>, AbortError> {
@@ -40,7 +40,7 @@ impl LifecycleDays {
 
 /// Loads the lifecycle state of a user's account.
 pub(super) fn for_user(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     user: &StoredRecord<Users>,
 ) -> Result<LifecycleState, AbortError> {
@@ -73,7 +73,7 @@ pub(super) fn for_user(
 /// Loads the lifecycle state of a client. Two kinds of client are exempt: one that expires automatically when unused
 /// needs no email, and one without owners or contacts has no one who could say what it is for.
 pub(super) fn for_client(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     client: &StoredRecord<Clients>,
     caller: &Caller,

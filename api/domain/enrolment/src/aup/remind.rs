@@ -141,7 +141,7 @@ fn current_run(
 }
 
 fn find_due_notice(
-    read: &impl Read,
+    read: &dyn Read,
     aup: &AcceptableUsePolicy,
     user: &User,
     run: &ReminderProgress,

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::Read as _;
 use raft_store_core::{DAY, DAY_MS};
 use woad_identity::events::outbox::{self, MessageKind, MessageState};
 use woad_identity::lifecycle::aup::{self, AupPatch};

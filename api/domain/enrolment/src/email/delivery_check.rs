@@ -60,6 +60,6 @@ pub fn send_test_email(
 ///
 /// # Errors
 /// When storage fails.
-pub fn has_sent_test_email(read: &impl Read, realm: &RealmId) -> Result<bool, AbortError> {
+pub fn has_sent_test_email(read: &dyn Read, realm: &RealmId) -> Result<bool, AbortError> {
     Ok(email_cursor::get(read, realm, CURSOR_NAME)?.is_some())
 }

@@ -55,7 +55,7 @@ enum Span<'a> {
 
 /// Returns the HTML version of an email, or an empty string if the email is too long to have one.
 pub(super) fn render_html(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     kind: EmailKind,
     email: &LocalisedEmail,

@@ -39,7 +39,7 @@ fn parse_languages(preference: &str) -> Vec<String> {
 /// Renders an email in the first of the recipient's languages that has a template, falling back to the realm's language
 /// and then to English.
 pub(super) fn render_localised(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     kind: EmailKind,
     preference: &str,

@@ -80,7 +80,7 @@ impl EmailTemplateKey {
 ///
 /// # Errors
 /// When storage fails, or the caller may not see the realm.
-pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Vec<ResolvedTemplate>, AbortError> {
+pub fn list(read: &dyn Read, realm: &RealmId, caller: &Caller) -> Result<Vec<ResolvedTemplate>, AbortError> {
     access::authorize(read, realm, caller, Permission::ReadRealm)?;
     let overrides = email_template::list(read, realm)?;
     let mut templates = Vec::new();
@@ -108,7 +108,7 @@ fn from_override(kind: EmailKind, template: &StoredRecord<EmailTemplates>) -> Re
 /// Inner error: there is no template in this language. Outer error: when storage fails, or the caller may not see the
 /// realm.
 pub fn load(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     key: &EmailTemplateKey,
     caller: &Caller,
@@ -129,7 +129,7 @@ pub fn load(
 /// Inner error: there is no template in this language, or it does not render. Outer error: when storage fails, or the
 /// caller may not see the realm.
 pub fn preview(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     key: &EmailTemplateKey,
     source: Option<&str>,

@@ -26,7 +26,7 @@ pub struct PendingEmailChange {
 
 impl PendingEmailChange {
     /// Signs the change and returns it as a link secret. `revision` is the revision at which it was requested.
-    pub(super) fn sign(&self, read: &impl Read, realm: &RealmId, revision: Revision) -> Result<String, AbortError> {
+    pub(super) fn sign(&self, read: &dyn Read, realm: &RealmId, revision: Revision) -> Result<String, AbortError> {
         let payload = [&self.user_id.0[..], &revision.0.to_be_bytes(), self.new_email.as_bytes()].concat();
         continuation::sign(read, realm, ContinuationKind::EmailChange, &payload)
     }
@@ -46,11 +46,7 @@ impl PendingEmailChange {
 ///
 /// # Errors
 /// When storage fails.
-pub fn validate_link(
-    read: &impl Read,
-    realm: &RealmId,
-    secret: &str,
-) -> Result<Option<PendingEmailChange>, AbortError> {
+pub fn validate_link(read: &dyn Read, realm: &RealmId, secret: &str) -> Result<Option<PendingEmailChange>, AbortError> {
     let Some(verified) = continuation::verify(read, realm, ContinuationKind::EmailChange, secret, LINK_LIFETIME)?
     else {
         return Ok(None);

@@ -17,7 +17,7 @@ use crate::recipients::{list_administrators, resolve_holders};
 /// # Errors
 /// When storage fails.
 pub fn list_approvers(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     request: &GroupRequest,
 ) -> Result<Vec<StoredRecord<Users>>, AbortError> {
@@ -29,7 +29,7 @@ pub fn list_approvers(
 
 /// Returns the topmost group that the user would join, or `None` if there is nothing left to decide.
 pub(crate) fn find_approving_group(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     request: &GroupRequest,
 ) -> Result<Option<GroupId>, AbortError> {
@@ -42,7 +42,7 @@ pub(crate) fn find_approving_group(
 /// Returns the users responsible for a group: its managers, or else those of its nearest ancestor that has any, or else
 /// the administrators.
 pub(crate) fn list_responsible_users(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: GroupId,
 ) -> Result<Vec<StoredRecord<Users>>, AbortError> {
@@ -56,11 +56,7 @@ pub(crate) fn list_responsible_users(
 }
 
 /// Returns a group's managers who may sign in, whether their role is permanent, temporary or held through a group.
-fn list_active_managers(
-    read: &impl Read,
-    realm: &RealmId,
-    id: GroupId,
-) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+fn list_active_managers(read: &dyn Read, realm: &RealmId, id: GroupId) -> Result<Vec<StoredRecord<Users>>, AbortError> {
     let mut holders: Vec<RoleHolder> =
         group::list_managers(read, realm, id)?.into_iter().map(|manager| RoleHolder::User(manager.user_id())).collect();
     if read.level() >= ClusterLevel::RELEASE_0_3 {

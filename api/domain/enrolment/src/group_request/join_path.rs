@@ -19,7 +19,7 @@ pub(super) enum JoinPath {
 
 /// Returns a user's path into a group.
 pub(super) fn find_join_path(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user_id: UserId,
     group_id: GroupId,

@@ -70,7 +70,7 @@ impl ClassifiedError for TooManyGroupRequestsError {
 /// # Errors
 /// When storage fails.
 pub fn resolve(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     stored: StoredRecord<GroupRequests>,
 ) -> Result<Option<ResolvedGroupRequest>, AbortError> {
@@ -151,7 +151,7 @@ fn filter_decidable(
 
 /// Returns, for each of these groups, whether the caller has this permission on it. Each group is checked once.
 fn check_permissions(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     caller: &Caller,
     groups: impl Iterator<Item = GroupId>,
@@ -169,7 +169,7 @@ fn check_permissions(
 /// # Errors
 /// When storage fails, or the caller's credentials are no longer valid.
 pub fn list_own(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: UserId,
     caller: &Caller,
@@ -183,7 +183,7 @@ pub fn list_own(
 }
 
 fn build_views(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     requests: Vec<StoredRecord<GroupRequests>>,
 ) -> Result<Vec<ResolvedGroupRequest>, AbortError> {
@@ -196,7 +196,7 @@ fn build_views(
 /// # Errors
 /// When the caller may not see the request, or storage fails.
 pub fn find_request(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: RequestId,
     caller: &Caller,

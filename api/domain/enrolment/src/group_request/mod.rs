@@ -60,6 +60,6 @@ pub fn display_name(user: &User) -> String {
 }
 
 /// Returns whether every node supports group membership requests.
-fn is_supported(read: &impl Read) -> bool {
+fn is_supported(read: &dyn Read) -> bool {
     read.level() >= GroupRequests::SINCE
 }

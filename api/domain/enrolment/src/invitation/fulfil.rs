@@ -27,7 +27,7 @@ pub(super) fn fulfil(
 
 /// Returns the full names of the groups that a member would join through an invitation, including parent groups.
 pub(super) fn groups_to_join(
-    read: &impl Read,
+    read: &dyn Read,
     invitation: &StoredRecord<Invitations>,
     member: UserId,
 ) -> Result<Vec<String>, AbortError> {

@@ -36,7 +36,7 @@ pub struct ResolvedInvitation {
 }
 
 impl ResolvedInvitation {
-    fn new(read: &impl Read, invitation: StoredRecord<Invitations>) -> Result<Self, AbortError> {
+    fn new(read: &dyn Read, invitation: StoredRecord<Invitations>) -> Result<Self, AbortError> {
         let realm = invitation.realm_id();
         let row = &invitation.row;
         let load_user = |id: Option<UserId>| match id {
@@ -61,7 +61,7 @@ impl ResolvedInvitation {
 /// # Errors
 /// When storage fails.
 pub fn find_by_token(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     token: &TokenHash,
 ) -> Result<Option<ResolvedInvitation>, AbortError> {
@@ -78,7 +78,7 @@ pub fn find_by_token(
 ///
 /// # Errors
 /// When storage fails, or the caller's session is no longer valid.
-pub fn can_invite_to_any_group(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<bool, AbortError> {
+pub fn can_invite_to_any_group(read: &dyn Read, realm: &RealmId, caller: &Caller) -> Result<bool, AbortError> {
     access::can_admit(read, realm, &[], caller)
 }
 
@@ -88,7 +88,7 @@ pub fn can_invite_to_any_group(read: &impl Read, realm: &RealmId, caller: &Calle
 /// # Errors
 /// When storage fails.
 pub fn list_invitable_groups(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     caller: &Caller,
 ) -> Result<Vec<OfferedGroup>, AbortError> {

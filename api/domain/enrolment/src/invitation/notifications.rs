@@ -151,7 +151,7 @@ fn inviter_name(tx: &Tx<'_>, realm: &RealmId, invitation: &Invitation) -> Result
 
 /// Returns the full names of those groups that still exist.
 pub(super) fn load_group_names(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     groups: &[GroupId],
 ) -> Result<Vec<String>, AbortError> {

@@ -1,6 +1,6 @@
 //! The emails that report audit events.
 
-use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
+use raft_store_core::{AbortError, StoredRecord, Tx};
 use serde_json::{Value, json};
 use woad_identity::access::{self, Permission};
 use woad_identity::authentication::session::{SessionId, SessionsOfUser};

@@ -19,7 +19,7 @@ use super::{RegistrationNotFoundError, account, fail, save_request};
 /// # Errors
 /// When storage fails.
 pub fn find_by_link(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     token: &TokenHash,
 ) -> Result<Option<StoredRecord<RegistrationRequests>>, AbortError> {

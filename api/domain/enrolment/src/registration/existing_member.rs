@@ -8,7 +8,7 @@ use woad_identity::users::user::Users;
 /// Finds a member who prevents a new account with this address: it is their user name, or it is their address and the
 /// realm requires unique addresses.
 pub(super) fn find_conflicting_member(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     address: &str,
 ) -> Result<Option<StoredRecord<Users>>, AbortError> {

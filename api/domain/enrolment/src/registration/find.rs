@@ -15,7 +15,7 @@ use super::permissions::can_decide;
 /// # Errors
 /// When the caller is denied for a reason other than permission or rank (such as an expired session), or storage fails.
 pub fn find_request(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: RequestId,
     caller: &Caller,
@@ -32,7 +32,7 @@ pub fn find_request(
 /// # Errors
 /// When storage fails.
 pub fn is_awaiting_approval(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     email: &str,
     account: &LinkedIdentity,

@@ -115,7 +115,7 @@ impl NewRegistration {
     /// `keep_labels` says whether its labels are kept.
     pub(super) fn build_record(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         account: UserId,
         keep_labels: bool,
@@ -161,7 +161,7 @@ impl NewRegistration {
 
     fn resolve_groups(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
     ) -> Result<Result<Vec<GroupId>, SubmitRegistrationError>, AbortError> {
         if let Some(id) = self.invitation {

@@ -8,7 +8,7 @@ use woad_identity::realms::realm::Realms;
 
 /// Finds the registration hooks that have not admitted this applicant yet.
 pub(super) fn find_pending(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     row: &RegistrationRequest,
     answers: &HookAnswers,

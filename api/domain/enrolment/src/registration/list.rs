@@ -115,7 +115,7 @@ pub struct ResolvedRegistration {
 /// # Errors
 /// When storage fails.
 pub fn resolve(
-    read: &impl Read,
+    read: &dyn Read,
     request: StoredRecord<RegistrationRequests>,
 ) -> Result<ResolvedRegistration, AbortError> {
     let realm = &request.key.0;

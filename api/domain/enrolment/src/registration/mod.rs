@@ -51,7 +51,7 @@ pub use submit::submit;
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, DAY_SECS, Read, StoredRecord, Timestamp, Tx};
+use raft_store_core::{AbortError, DAY_SECS, StoredRecord, Timestamp, Tx};
 use woad_identity::lifecycle::registration::{RegistrationRequest, RegistrationRequests};
 use woad_identity::{ClassifiedError, ErrorClass, RealmId, RequestId, fail};
 

@@ -11,7 +11,7 @@ use woad_identity::realms::realm::Realms;
 /// # Errors
 /// When the caller lacks permission.
 pub(super) fn authorize_decision<'a>(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &'a RealmId,
     request: &RegistrationRequest,
     caller: &'a Caller,
@@ -21,7 +21,7 @@ pub(super) fn authorize_decision<'a>(
 
 /// Returns whether a caller may decide any request, and is therefore not treated as anonymous.
 pub(super) fn can_decide_any(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     caller: &Caller,
 ) -> Result<bool, AbortError> {
@@ -34,7 +34,7 @@ pub(super) fn can_decide_any(
 
 /// Returns whether a caller may decide this request.
 pub(super) fn can_decide(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     request: &RegistrationRequest,
     caller: &Caller,

@@ -69,7 +69,7 @@ impl DeliveryTarget {
     }
 
     /// Returns the groups that the target must delete, followed by those that it must have.
-    pub fn plan_groups(&self, read: &impl Read, remote: &RemoteGroups) -> Result<Vec<GroupTask>, AbortError> {
+    pub fn plan_groups(&self, read: &dyn Read, remote: &RemoteGroups) -> Result<Vec<GroupTask>, AbortError> {
         let selected = self.groups_to_send();
         let can_delete = self.scim_options().send_groups && !self.scim_options().keep_deleted;
         let mut tasks = Vec::new();
@@ -123,7 +123,7 @@ impl DeliveryTarget {
     /// Returns the changes that a user's memberships need. A blocked user is in no group.
     pub fn plan_memberships(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         remote: &RemoteGroups,
         user: UserId,
     ) -> Result<Vec<MembershipTask>, AbortError> {

@@ -105,7 +105,7 @@ impl DeliveryTarget {
     }
 
     /// Returns whether a user was sent after a revision, so that a reconciliation that started then can skip them.
-    pub fn was_sent_after(&self, read: &impl Read, user: UserId, revision: u64) -> Result<bool, AbortError> {
+    pub fn was_sent_after(&self, read: &dyn Read, user: UserId, revision: u64) -> Result<bool, AbortError> {
         Ok(read
             .get::<ProvisionedUsers>(&self.provisioned_user_key(user))?
             .is_some_and(|sent| sent.revision.0 > revision))

@@ -84,7 +84,7 @@ impl DeliveryTarget {
         email.map_or(&user.user_name, |email| &email.value).clone()
     }
 
-    fn load_client(&self, read: &impl Read) -> Result<Option<StoredRecord<Clients>>, AbortError> {
+    fn load_client(&self, read: &dyn Read) -> Result<Option<StoredRecord<Clients>>, AbortError> {
         ClientId::parse(&self.subscription.row.application)
             .map_or(Ok(None), |id| unchecked::client::get(read, &self.realm.key, &id))
     }
@@ -104,7 +104,7 @@ impl DeliveryTarget {
     /// Builds a user's SCIM resource. Returns `None` if the user is not selected or is blocked.
     fn build_resource(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         user: &StoredRecord<Users>,
         external_id: &str,
         had_roles: bool,
@@ -152,7 +152,7 @@ impl DeliveryTarget {
     /// regardless of what the target last accepted.
     pub fn plan_task(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         user_id: UserId,
         force: bool,
     ) -> Result<Option<ProvisioningTask>, AbortError> {

@@ -85,7 +85,7 @@ fn build_relying_party_metadata(realm: &StoredRecord<Realms>, sources: &[SourceC
 }
 
 /// Builds the informational parameters that any entity type may have (OpenID Federation §5.2.2).
-fn describe_entity(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<JsonObject, AbortError> {
+fn describe_entity(read: &dyn Read, realm: &StoredRecord<Realms>) -> Result<JsonObject, AbortError> {
     let info = entity_info::load(read, realm, "")?;
     let mut contacts: Vec<String> = info.contacts.into_iter().map(|contact| contact.email).collect();
     contacts.sort();
@@ -108,7 +108,7 @@ fn describe_entity(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Jso
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn build_claims(read: &impl Read, realm: &StoredRecord<Realms>, keys: &[EntityKey]) -> Result<Value, AbortError> {
+pub fn build_claims(read: &dyn Read, realm: &StoredRecord<Realms>, keys: &[EntityKey]) -> Result<Value, AbortError> {
     let row = &realm.row;
     let now_secs = read.now().seconds();
     let mut metadata = JsonObject::from_iter([("federation_entity".to_owned(), json!({}))]);

@@ -45,7 +45,7 @@ pub enum LoginDecision {
 /// # Errors
 /// When storage fails.
 pub fn decide_login(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &Realm,
     source: &SourceConfig,
     user: &MappedUser,
@@ -67,7 +67,7 @@ pub fn decide_login(
 /// # Errors
 /// When storage fails.
 pub fn has_account(
-    read: &impl Read,
+    read: &dyn Read,
     source: &SourceConfig,
     user: &MappedUser,
     account: &LinkedIdentity,
@@ -83,7 +83,7 @@ pub fn has_account(
 /// # Errors
 /// When storage fails.
 pub fn find_registration_hooks(
-    read: &impl Read,
+    read: &dyn Read,
     source: &SourceConfig,
     user: &MappedUser,
     account: &LinkedIdentity,

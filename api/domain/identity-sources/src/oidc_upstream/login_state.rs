@@ -147,7 +147,7 @@ impl UpstreamLoginState {
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
-    pub fn to_cookie(&self, read: &impl Read, realm: &RealmId) -> Result<String, AbortError> {
+    pub fn to_cookie(&self, read: &dyn Read, realm: &RealmId) -> Result<String, AbortError> {
         continuation::sign(
             read,
             realm,
@@ -162,7 +162,7 @@ impl UpstreamLoginState {
     /// # Errors
     /// When storage fails, or this node is sealed.
     pub fn from_cookie(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         text: &str,
     ) -> Result<Option<(Self, SourceConfig)>, AbortError> {

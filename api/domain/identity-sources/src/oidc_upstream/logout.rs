@@ -32,7 +32,7 @@ pub(super) fn seal_hint(
 /// # Errors
 /// When storage fails, or this node is sealed.
 pub fn build_logout_url(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &Realm,
     source: &SourceConfig,
     metadata: &ProviderMetadata,
@@ -46,7 +46,7 @@ pub fn build_logout_url(
         .append_pair("client_id", source.text(source_setting::CLIENT_ID))
         .append_pair("post_logout_redirect_uri", &return_url);
     if let Some(upstream) = session.upstream().filter(|upstream| !upstream.sealed_id_token.is_empty()) {
-        let id_token = read.open::<Users>(&session.user().key, &SealedValue(upstream.sealed_id_token.clone()))?;
+        let id_token = read.unseal::<Users>(&session.user().key, &SealedValue(upstream.sealed_id_token.clone()))?;
         url.query_pairs_mut().append_pair("id_token_hint", &String::from_utf8_lossy(&id_token));
     }
     Ok(Some(url.into()))

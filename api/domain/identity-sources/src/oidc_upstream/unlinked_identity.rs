@@ -81,7 +81,7 @@ impl UnlinkedIdentity {
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
-    pub fn to_cookie(&self, read: &impl Read, realm: &RealmId) -> Result<String, AbortError> {
+    pub fn to_cookie(&self, read: &dyn Read, realm: &RealmId) -> Result<String, AbortError> {
         continuation::sign(
             read,
             realm,
@@ -94,7 +94,7 @@ impl UnlinkedIdentity {
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
-    pub fn from_cookie(read: &impl Read, realm: &RealmId, cookie: Option<&str>) -> Result<Option<Self>, AbortError> {
+    pub fn from_cookie(read: &dyn Read, realm: &RealmId, cookie: Option<&str>) -> Result<Option<Self>, AbortError> {
         let verified = cookie
             .map(|cookie| continuation::verify(read, realm, ContinuationKind::UpstreamIdentity, cookie, LIFETIME))
             .transpose()?

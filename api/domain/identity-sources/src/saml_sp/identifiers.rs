@@ -193,7 +193,7 @@ pub fn map_assertion(
 /// # Errors
 /// Outer error: when storage fails.
 pub fn select(
-    read: &impl Read,
+    read: &dyn Read,
     source: &SourceConfig,
     identity: &UpstreamIdentity,
     received: &[ReceivedIdentifier],

@@ -89,7 +89,7 @@ impl IdpView {
 }
 
 pub(super) fn load_saml_source(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: &SourceId,
 ) -> Result<Option<SourceConfig>, AbortError> {

@@ -39,7 +39,7 @@ pub fn is_listed(source: &SourceConfig, entity_id: &str) -> bool {
 
 /// Lists the IdPs that any source of the realm blocks. Linked identities belong to the realm, so an IdP that one source
 /// admitted could reach the accounts that another source protects.
-pub(super) fn list_blocked(read: &impl Read, realm: &RealmId) -> Result<BTreeSet<String>, AbortError> {
+pub(super) fn list_blocked(read: &dyn Read, realm: &RealmId) -> Result<BTreeSet<String>, AbortError> {
     let sources = SourceConfig::list(read, realm)?;
     Ok(sources.iter().flat_map(|source| source.text(source_setting::BLOCKED_IDPS).lines()).map(str::to_owned).collect())
 }
@@ -48,7 +48,7 @@ pub(super) fn list_blocked(read: &impl Read, realm: &RealmId) -> Result<BTreeSet
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_blocked(read: &impl Read, realm: &RealmId, entity_id: &str) -> Result<bool, AbortError> {
+pub fn is_blocked(read: &dyn Read, realm: &RealmId, entity_id: &str) -> Result<bool, AbortError> {
     Ok(list_blocked(read, realm)?.contains(entity_id))
 }
 
@@ -76,7 +76,7 @@ pub fn parse_pinned(source: &SourceConfig) -> Option<SamlIdp> {
 }
 
 /// Returns the hashes under which the source's valid IdPs are stored, in order of precedence.
-fn list_feed_hashes(read: &impl Read, source: &SourceConfig) -> Result<Vec<[u8; 32]>, AbortError> {
+fn list_feed_hashes(read: &dyn Read, source: &SourceConfig) -> Result<Vec<[u8; 32]>, AbortError> {
     let state = sync_runs::load_state(read, source)?;
     let feeds = feeds::list_valid(source, &state, read.now().0).map(|feed| hash(&feed.url));
     Ok(feeds.chain(on_demand::cache_hash(source)).collect())
@@ -84,7 +84,7 @@ fn list_feed_hashes(read: &impl Read, source: &SourceConfig) -> Result<Vec<[u8; 
 
 /// Finds the record of an IdP in the first feed that contains it, whatever the source's filters.
 pub(super) fn find_record(
-    read: &impl Read,
+    read: &dyn Read,
     source: &SourceConfig,
     entity_id: &str,
 ) -> Result<Option<SamlIdpRecord>, AbortError> {
@@ -102,7 +102,7 @@ pub(super) fn find_record(
 ///
 /// # Errors
 /// When storage fails.
-pub fn find(read: &impl Read, source: &SourceConfig, entity_id: &str) -> Result<Option<SamlIdp>, AbortError> {
+pub fn find(read: &dyn Read, source: &SourceConfig, entity_id: &str) -> Result<Option<SamlIdp>, AbortError> {
     if is_blocked(read, &source.realm, entity_id)? {
         return Ok(None);
     }
@@ -112,7 +112,7 @@ pub fn find(read: &impl Read, source: &SourceConfig, entity_id: &str) -> Result<
 
 /// Returns the setting and the number of the first line that names an IdP which is in none of the source's feeds.
 pub(crate) fn find_unknown_entry(
-    read: &impl Read,
+    read: &dyn Read,
     source: &SourceConfig,
 ) -> Result<Option<(&'static str, usize)>, AbortError> {
     let is_loaded = !list_feed_hashes(read, source)?.is_empty() || parse_pinned(source).is_some();
@@ -136,7 +136,7 @@ pub(crate) fn find_unknown_entry(
 /// # Errors
 /// When storage fails.
 pub fn find_in_all_sources(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     entity_id: &str,
 ) -> Result<Vec<(SourceConfig, SamlIdp)>, AbortError> {
@@ -230,7 +230,7 @@ pub struct IdpSetVersion {
 ///
 /// # Errors
 /// When storage fails.
-pub fn version(read: &impl Read, source: &SourceConfig) -> Result<IdpSetVersion, AbortError> {
+pub fn version(read: &dyn Read, source: &SourceConfig) -> Result<IdpSetVersion, AbortError> {
     let state = sync_runs::load_state(read, source)?;
     Ok(IdpSetVersion {
         generation: state.generation,

@@ -41,7 +41,7 @@ pub enum QueryCause {
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_due(read: &impl Read, source: &SourceConfig, entity_id: &str) -> Result<Option<QueryCause>, AbortError> {
+pub fn find_due(read: &dyn Read, source: &SourceConfig, entity_id: &str) -> Result<Option<QueryCause>, AbortError> {
     // In a URL, `.` and `..` would select another path.
     let is_valid = entity_id.len() <= MAX_ENTITY_ID_BYTES && !["", ".", ".."].contains(&entity_id);
     if !is_enabled(source) || !is_valid || is_blocked(read, &source.realm, entity_id)? {

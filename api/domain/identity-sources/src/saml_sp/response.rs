@@ -72,7 +72,7 @@ pub fn redeem(
 ) -> Result<TxDecision<Option<VerifiedResponse>>, AbortError> {
     let key = (realm.clone(), token);
     let Some(stored) = tx.get::<PostedSamlResponses>(&key)? else { return Ok(TxDecision::NoWrite(None)) };
-    let plaintext = tx.open::<PostedSamlResponses>(&key, &SealedValue(stored.row.sealed_content))?;
+    let plaintext = tx.unseal::<PostedSamlResponses>(&key, &SealedValue(stored.row.sealed_content))?;
     tx.delete::<PostedSamlResponses>(&key)?;
     Ok(TxDecision::Commit(serde_json::from_slice(&plaintext).ok()))
 }

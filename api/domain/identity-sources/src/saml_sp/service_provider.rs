@@ -60,7 +60,7 @@ pub fn build_service_provider<'a>(realm: &Realm, source: &SourceConfig, keys: &'
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_oldest_source(read: &impl Read, realm: &RealmId) -> Result<Option<SourceId>, AbortError> {
+pub fn find_oldest_source(read: &dyn Read, realm: &RealmId) -> Result<Option<SourceId>, AbortError> {
     let sources = woad_identity::users::identity_source::list(read, realm)?
         .into_iter()
         .filter(|stored| stored.row.kind == SourceKind::Saml.name());
@@ -103,7 +103,7 @@ pub(crate) fn list_requirements(realm: &Realm, mapping: &UserMapping) -> SpRequi
 /// # Errors
 /// When storage fails.
 pub fn render_metadata(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     mapping: &UserMapping,
     keys: &SamlKeyPairs,

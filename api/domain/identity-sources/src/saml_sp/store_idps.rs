@@ -31,7 +31,7 @@ pub type IdpKey = <SamlIdps as Table>::Key;
 /// # Errors
 /// When storage fails.
 pub fn find_due(
-    read: &impl Read,
+    read: &dyn Read,
     source: &SourceConfig,
     elapsed: Option<Duration>,
 ) -> Result<Option<SyncPlan>, AbortError> {
@@ -172,7 +172,7 @@ pub fn finish(
     put_state(tx, source, new)
 }
 
-fn is_orphan(read: &impl Read, (realm, source_id, feed, _): &IdpKey) -> Result<bool, AbortError> {
+fn is_orphan(read: &dyn Read, (realm, source_id, feed, _): &IdpKey) -> Result<bool, AbortError> {
     let Some(stored) = woad_identity::users::identity_source::get(read, realm, source_id)? else { return Ok(true) };
     let source = SourceConfig::from_stored(&stored)?;
     Ok(!feeds::list_urls(&source).map(|url| hash(&url)).chain(on_demand::cache_hash(&source)).any(|used| used == *feed))

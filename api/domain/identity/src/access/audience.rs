@@ -28,7 +28,7 @@ pub(crate) fn is_own_audience(client: &StoredRecord<Clients>, audience: &Audienc
 
 /// Whether the client, or any client among the audiences, accepts only users who presented a second factor.
 pub(crate) fn requires_second_factor(
-    read: &impl Read,
+    read: &dyn Read,
     client: &StoredRecord<Clients>,
     audience: &Audience,
 ) -> Result<bool, AbortError> {
@@ -51,7 +51,7 @@ pub(crate) fn requires_second_factor(
 /// Whether a user's application roles need a second factor: one of them needs approval, and an MFA rule covers the
 /// user.
 pub(crate) fn roles_require_second_factor(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     id: UserId,
 ) -> Result<bool, AbortError> {

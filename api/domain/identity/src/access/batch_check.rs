@@ -13,7 +13,7 @@ use crate::ids::RealmId;
 /// # Errors
 /// When the caller's credential is no longer valid, or storage fails.
 pub fn check_permissions(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     caller: &Caller,
     permissions: &[Permission],

@@ -14,7 +14,7 @@ use crate::users::user::Users;
 /// # Errors
 /// [`AbortError::denied`] for any other caller.
 pub fn authorize_cli_login(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     caller: &Caller,
 ) -> Result<StoredRecord<Users>, AbortError> {

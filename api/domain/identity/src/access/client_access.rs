@@ -52,7 +52,7 @@ impl fmt::Display for ClientAccessDenial {
 /// # Errors
 /// Inner error: the first client that denies access. Outer error: when storage fails.
 pub fn check_client_access(
-    read: &impl Read,
+    read: &dyn Read,
     client: &StoredRecord<Clients>,
     audiences: &[String],
     subject: AccessSubject<'_>,
@@ -87,7 +87,7 @@ const fn to_expiry(expires_ms: u64) -> Timestamp {
 
 /// Returns when the last of the user's memberships in the access groups expires, or `None` if they have none.
 fn find_group_access(
-    read: &impl Read,
+    read: &dyn Read,
     target: &StoredRecord<Clients>,
     user: UserId,
     limit: Option<&[String]>,
@@ -103,7 +103,7 @@ fn find_group_access(
 
 /// Returns when the last of the user's access roles expires, or `None` if they have none.
 fn find_role_access(
-    read: &impl Read,
+    read: &dyn Read,
     target: &StoredRecord<Clients>,
     user: UserId,
 ) -> Result<Option<Timestamp>, AbortError> {
@@ -118,7 +118,7 @@ fn find_role_access(
 
 /// Returns when the first owner of `service` loses access, or `None` if it has no owners or one of them lacks access.
 fn find_owner_access(
-    read: &impl Read,
+    read: &dyn Read,
     target: &StoredRecord<Clients>,
     service: &StoredRecord<Clients>,
 ) -> Result<Option<Timestamp>, AbortError> {

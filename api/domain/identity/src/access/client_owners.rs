@@ -94,7 +94,7 @@ fn has_same_credentials(first: &Client, second: &Client) -> Result<bool, AbortEr
 /// Checks an update of a privileged client. `caller` is `None` for a registration access token, which neither an MFA
 /// rule nor its holder's suspension affects.
 pub(crate) fn check_privileged_update(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     caller: Option<&Caller>,
     old: &Client,
@@ -124,7 +124,7 @@ pub(crate) fn check_privileged_update(
 
 /// Whether a caller who controls a client may delete it. `caller` is as in [`check_privileged_update`].
 pub(crate) fn can_delete_own_client(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     caller: Option<&Caller>,
     client: &Client,

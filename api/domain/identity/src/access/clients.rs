@@ -17,7 +17,7 @@ use crate::users::app_role::CatalogueCache;
 /// Authorizes the capabilities that a client gains. Only an administrator may add the password grant, because such
 /// clients see passwords.
 pub(crate) fn authorize_client_extension(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     caller: &Caller,
     old: Option<&Client>,
@@ -39,7 +39,7 @@ pub(crate) fn authorize_client_extension(
 /// # Errors
 /// When the caller is denied, or storage fails.
 pub fn authorize_chosen_client_id(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     caller: &Caller,
     id: &ClientId,
@@ -54,7 +54,7 @@ pub fn authorize_chosen_client_id(
 /// without it. A role that needs approval requires an operator, and a denying exchange policy, a custom claim, a
 /// sign-in rule or a hook requires an administrator.
 pub(crate) fn authorize_dependant_deletion(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     caller: &Caller,
     id: &ClientId,

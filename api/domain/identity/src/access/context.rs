@@ -54,7 +54,7 @@ pub(super) enum AccessContext {
 }
 
 impl AccessContext {
-    pub(super) fn resolve(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Self, AbortError> {
+    pub(super) fn resolve(read: &dyn Read, realm: &RealmId, caller: &Caller) -> Result<Self, AbortError> {
         let invalid_credential = || AbortError::denied(PermissionDenial::CredentialInvalid);
         Ok(match &caller.credential {
             CallerCredential::Operator => Self::Operator,
@@ -118,7 +118,7 @@ impl AccessContext {
 
     pub(super) fn has_permission(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         permission: Permission,
     ) -> Result<bool, AbortError> {
@@ -147,7 +147,7 @@ impl AccessContext {
     /// Whether the permission is one that the user has over their own data or over the groups they manage.
     fn has_personal_permission(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         permission: Permission,
     ) -> Result<bool, AbortError> {
@@ -234,7 +234,7 @@ impl AccessContext {
     /// Whether the caller has at least the permissions of all these roles. A user's token needs both the user's roles
     /// and the scopes: a client that may manage an administrator's clients must not be able to create one with all
     /// permissions.
-    pub(super) fn covers(&self, read: &impl Read, realm: &RealmId, required: &[Role]) -> Result<bool, AbortError> {
+    pub(super) fn covers(&self, read: &dyn Read, realm: &RealmId, required: &[Role]) -> Result<bool, AbortError> {
         let covers_required = |roles: &[Role]| required.iter().all(|role| roles.iter().any(|held| held.covers(*role)));
         let load_roles = |user: &StoredRecord<Users>| -> Result<Vec<Role>, AbortError> {
             Ok(admin_role::list_for_user(read, realm, user)?.into_iter().map(|held| held.role).collect())

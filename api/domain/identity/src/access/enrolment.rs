@@ -27,7 +27,7 @@ pub(super) fn is_allowed<T>(check: Result<T, AbortError>) -> Result<bool, AbortE
 /// # Errors
 /// As [`authorize`].
 pub fn authorize_deletion_request<'a>(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &'a RealmId,
     user: UserId,
     caller: &'a Caller,
@@ -42,7 +42,7 @@ pub fn authorize_deletion_request<'a>(
 /// # Errors
 /// As [`authorize`].
 pub fn authorize_own_session<'a>(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &'a RealmId,
     user: UserId,
     caller: &'a Caller,
@@ -57,12 +57,7 @@ pub fn authorize_own_session<'a>(
 ///
 /// # Errors
 /// When storage fails.
-pub fn can_decide_request(
-    read: &impl Read,
-    realm: &RealmId,
-    user: UserId,
-    caller: &Caller,
-) -> Result<bool, AbortError> {
+pub fn can_decide_request(read: &dyn Read, realm: &RealmId, user: UserId, caller: &Caller) -> Result<bool, AbortError> {
     is_allowed(authorize(read, realm, caller, Permission::UpdateUser(user)))
 }
 
@@ -70,7 +65,7 @@ pub fn can_decide_request(
 ///
 /// # Errors
 /// When storage fails.
-pub fn joining_grants_roles(read: &impl Read, realm: &RealmId, groups: &[GroupId]) -> Result<bool, AbortError> {
+pub fn joining_grants_roles(read: &dyn Read, realm: &RealmId, groups: &[GroupId]) -> Result<bool, AbortError> {
     let mut joined = Vec::new();
     for id in groups {
         joined.extend(group::load_ancestry(read, realm, *id)?.unwrap_or_default().into_iter().map(|group| group.id()));
@@ -84,7 +79,7 @@ pub fn joining_grants_roles(read: &impl Read, realm: &RealmId, groups: &[GroupId
 /// # Errors
 /// As [`authorize`].
 pub fn authorize_admission<'a>(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &'a RealmId,
     groups: &[GroupId],
     caller: &'a Caller,
@@ -102,7 +97,7 @@ pub fn authorize_admission<'a>(
 ///
 /// # Errors
 /// When storage fails.
-pub fn can_admit(read: &impl Read, realm: &RealmId, groups: &[GroupId], caller: &Caller) -> Result<bool, AbortError> {
+pub fn can_admit(read: &dyn Read, realm: &RealmId, groups: &[GroupId], caller: &Caller) -> Result<bool, AbortError> {
     is_allowed(authorize_admission(read, realm, groups, caller))
 }
 
@@ -111,7 +106,7 @@ pub fn can_admit(read: &impl Read, realm: &RealmId, groups: &[GroupId], caller: 
 ///
 /// # Errors
 /// When storage fails.
-pub fn can_label_new_user(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<bool, AbortError> {
+pub fn can_label_new_user(read: &dyn Read, realm: &RealmId, caller: &Caller) -> Result<bool, AbortError> {
     if !can_admit(read, realm, &[], caller)? {
         return Ok(false);
     }
@@ -134,7 +129,7 @@ pub fn identify_inviter(caller: &Caller) -> Result<Option<UserId>, AbortError> {
 /// # Errors
 /// When storage fails.
 pub fn is_invitation_authorized(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     invitation: &Invitation,
     member: Option<UserId>,
@@ -147,7 +142,7 @@ pub fn is_invitation_authorized(
 /// # Errors
 /// When storage fails.
 pub fn can_invite(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     inviter: UserId,
     invitation: &Invitation,
@@ -163,7 +158,7 @@ pub fn can_invite(
 /// # Errors
 /// When storage fails.
 pub fn can_add_invitee(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     invitation: &Invitation,
     member: UserId,

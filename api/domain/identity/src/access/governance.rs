@@ -12,7 +12,7 @@ use crate::users::admin_role::RoleHolder;
 ///
 /// # Errors
 /// As [`check_permissions`].
-pub fn can_skip_approval(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<bool, AbortError> {
+pub fn can_skip_approval(read: &dyn Read, realm: &RealmId, caller: &Caller) -> Result<bool, AbortError> {
     Ok(check_permissions(read, realm, caller, &[Permission::Operate])? == [true])
 }
 
@@ -22,7 +22,7 @@ pub fn can_skip_approval(read: &impl Read, realm: &RealmId, caller: &Caller) -> 
 /// # Errors
 /// As [`check_permissions`].
 pub fn can_approve(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     caller: &Caller,
     proposer: Option<UserId>,

@@ -17,7 +17,7 @@ use crate::tokens::custom_claim;
 use crate::tokens::scope_policy::{self, PolicyRule, UserSelector};
 
 /// Returns the groups that a denying scope policy or an MFA rule refers to, or by which a custom claim may deny access.
-fn restricting_groups(read: &impl Read, realm: &RealmId) -> Result<BTreeSet<GroupId>, AbortError> {
+fn restricting_groups(read: &dyn Read, realm: &RealmId) -> Result<BTreeSet<GroupId>, AbortError> {
     let mut groups = custom_claim::list_restricting_groups(read, realm)?;
     for policy in scope_policy::list(read, realm)? {
         let fields = policy.row.to_fields()?;
@@ -37,7 +37,7 @@ fn restricting_groups(read: &impl Read, realm: &RealmId) -> Result<BTreeSet<Grou
 /// # Errors
 /// When the caller manages such a group but lacks its roles, or storage fails.
 pub fn first_mandatory_group(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     caller: &Caller,
     groups: &[GroupId],

@@ -129,7 +129,7 @@ pub struct WriteAccess<'a> {
 /// # Errors
 /// [`AbortError::denied`] when the caller lacks the permission.
 pub fn authorize<'a>(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &'a RealmId,
     caller: &'a Caller,
     permission: Permission,
@@ -139,7 +139,7 @@ pub fn authorize<'a>(
 
 /// Performs the checks of [`authorize`] and returns the caller's access context.
 fn require_permission(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     caller: &Caller,
     permission: Permission,
@@ -171,14 +171,14 @@ pub const fn has_public_statistics(realm: &Realm) -> bool {
 ///
 /// # Errors
 /// As [`authorize`].
-pub fn authorize_read<'a, R: Read>(
+pub fn authorize_read<'a, R: Read + ?Sized>(
     read: &'a R,
     realm: &'a RealmId,
     caller: &Caller,
     permission: Permission,
 ) -> Result<ReadAccess<'a, R>, AbortError> {
-    let context = require_permission(read, realm, caller, permission)?;
-    let group_manager = context.reads_as_group_manager(read, realm, permission)?;
+    let context = require_permission(read.as_dyn(), realm, caller, permission)?;
+    let group_manager = context.reads_as_group_manager(read.as_dyn(), realm, permission)?;
     Ok(ReadAccess::new(read, realm).for_caller(caller).for_group_manager(group_manager))
 }
 
@@ -190,7 +190,7 @@ impl<'a> WriteAccess<'a> {
     }
 
     /// Returns read access to the realm at another state, so that a caller who changed something can see the result.
-    pub fn read_access<R: Read>(&self, read: &'a R) -> ReadAccess<'a, R> {
+    pub fn read_access<R: Read + ?Sized>(&self, read: &'a R) -> ReadAccess<'a, R> {
         ReadAccess::new(read, self.realm).for_caller(self.caller)
     }
 

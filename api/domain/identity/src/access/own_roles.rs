@@ -20,7 +20,7 @@ const fn comparable_end_time(expires_ms: u64) -> u64 {
 pub(crate) struct CurrentRoles(Vec<(AnyRole, u64)>);
 
 impl CurrentRoles {
-    fn load(read: &impl Read, realm: &RealmId, id: UserId) -> Result<Self, AbortError> {
+    fn load(read: &dyn Read, realm: &RealmId, id: UserId) -> Result<Self, AbortError> {
         let user =
             user::get(read, realm, id)?.ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))?;
         let administrative = admin_role::list_for_user(read, realm, &user)?.into_iter();
@@ -34,7 +34,7 @@ impl CurrentRoles {
 
     /// Loads the caller's roles if the caller is one of these users. Call this before changing anything.
     pub(crate) fn load_if_caller_among(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         caller: &Caller,
         users: impl IntoIterator<Item = UserId>,
@@ -46,7 +46,7 @@ impl CurrentRoles {
     /// Checks that these memberships, each with its end time, extend none of the roles.
     pub(crate) fn check_memberships(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         memberships: impl Iterator<Item = (GroupId, u64)>,
     ) -> Result<(), AbortError> {
@@ -89,7 +89,7 @@ impl CurrentRoles {
 /// # Errors
 /// When storage fails.
 pub fn extends_own_role(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     caller: &Caller,
     role: &AnyRole,
@@ -113,7 +113,7 @@ pub fn extends_own_role(
 
 /// Checks that granting a user a role with no expiry does not extend the caller's own roles.
 pub(crate) fn authorize_permanent_grant(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     caller: &Caller,
     role: Role,

@@ -10,7 +10,7 @@ use crate::users::{app_role, group};
 
 /// Returns the administrative roles that taking over this account would give: the user's own, including those that
 /// start later, and the equivalent roles of the clients that they own.
-pub(crate) fn user_privileges(read: &impl Read, user: &StoredRecord<Users>) -> Result<Vec<Role>, AbortError> {
+pub(crate) fn user_privileges(read: &dyn Read, user: &StoredRecord<Users>) -> Result<Vec<Role>, AbortError> {
     let realm = user.realm_id();
     let id = user.id();
     let mut roles: Vec<Role> = admin_role::in_user_record(&user.row).collect();
@@ -30,7 +30,7 @@ pub(crate) fn user_privileges(read: &impl Read, user: &StoredRecord<Users>) -> R
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_privileged_user(read: &impl Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
+pub fn is_privileged_user(read: &dyn Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
     Ok(!user_privileges(read, user)?.is_empty())
 }
 

@@ -13,7 +13,7 @@ const PROXY_SCOPE: &str = "proxy:generate";
 /// Checks that the caller presents a user's token with the scope `proxy:generate`, and has also authenticated as the
 /// confidential client that it was issued to. Returns that user.
 pub(crate) fn authorize_proxy_generation<'a>(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &'a RealmId,
     caller: &'a Caller,
     client: &AuthenticatedClient,

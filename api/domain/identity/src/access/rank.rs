@@ -40,7 +40,7 @@ pub(crate) enum PrivilegeHolder<'a> {
 /// # Errors
 /// [`PermissionDenial::Outranked`] when the caller has fewer privileges.
 pub(crate) fn require_rank(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     caller: &Caller,
     holder: PrivilegeHolder<'_>,
@@ -54,7 +54,7 @@ pub(crate) fn require_rank(
 /// Checks that a caller has at least the privileges of a group and of all its descendants, whose full names change with
 /// its name. Only an administrator may rename a subtree that is too large to check.
 pub(crate) fn authorize_group_rename(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     caller: &Caller,
     id: GroupId,
@@ -81,7 +81,7 @@ pub(crate) fn authorize_group_rename(
 /// # Errors
 /// As [`authorize`].
 pub(crate) fn authorize_client_management<'a>(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &'a RealmId,
     caller: &'a Caller,
     id: &ClientId,
@@ -98,12 +98,7 @@ pub(crate) fn authorize_client_management<'a>(
 ///
 /// # Errors
 /// When the caller's credential is no longer valid, or storage fails.
-pub fn can_manage_client(
-    read: &impl Read,
-    realm: &RealmId,
-    caller: &Caller,
-    id: &ClientId,
-) -> Result<bool, AbortError> {
+pub fn can_manage_client(read: &dyn Read, realm: &RealmId, caller: &Caller, id: &ClientId) -> Result<bool, AbortError> {
     match authorize_client_management(read, realm, caller, id) {
         Ok(_) => Ok(true),
         Err(abort)
@@ -119,7 +114,7 @@ impl AccessContext {
     /// Whether the caller has at least the holder's privileges. See [`require_rank`].
     pub(super) fn has_rank(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         holder: PrivilegeHolder<'_>,
     ) -> Result<bool, AbortError> {
@@ -139,7 +134,7 @@ impl AccessContext {
     /// them with no expiry.
     fn can_grant_app_roles(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         roles: &BTreeSet<RoleName>,
     ) -> Result<bool, AbortError> {
@@ -156,7 +151,7 @@ impl AccessContext {
 }
 
 impl PrivilegeHolder<'_> {
-    fn roles(self, read: &impl Read, realm: &RealmId) -> Result<Vec<Role>, AbortError> {
+    fn roles(self, read: &dyn Read, realm: &RealmId) -> Result<Vec<Role>, AbortError> {
         match self {
             Self::User(id) => user::get(read, realm, id)?.map_or(Ok(Vec::new()), |user| user_privileges(read, &user)),
             Self::Groups(groups) if admin_role::is_any_granted_to(read, realm, groups)? => {

@@ -2,6 +2,8 @@
 
 mod listings;
 
+use std::marker::PhantomData;
+
 use raft_store_core::{AbortError, Read, Revision, StoredRecord, Timestamp};
 
 use super::caller::Caller;
@@ -34,8 +36,10 @@ use crate::users::user::{self, IdentityKey, Provenance, Users};
 /// Read access to a realm at one state of the store. Obtained only from [`super::authorize_read`] and
 /// [`super::WriteAccess`].
 #[derive(Debug)]
-pub struct ReadAccess<'a, R> {
-    read: &'a R,
+pub struct ReadAccess<'a, R: ?Sized> {
+    read: &'a dyn Read,
+    /// The type of `read`. Only a view offers listings, which a transaction could not guard.
+    reader_type: PhantomData<&'a R>,
     realm: &'a RealmId,
     /// Set if the caller is an identity source. Hides the users and groups that are not the source's.
     source_filter: Option<SourceFilter>,
@@ -43,17 +47,20 @@ pub struct ReadAccess<'a, R> {
     group_manager: Option<UserId>,
 }
 
-impl<R> Clone for ReadAccess<'_, R> {
+impl<R: ?Sized> Clone for ReadAccess<'_, R> {
     fn clone(&self) -> Self {
         *self
     }
 }
 
-impl<R> Copy for ReadAccess<'_, R> {}
+impl<R: ?Sized> Copy for ReadAccess<'_, R> {}
 
-impl<'a, R> ReadAccess<'a, R> {
-    pub(crate) const fn new(read: &'a R, realm: &'a RealmId) -> Self {
-        Self { read, realm, source_filter: None, group_manager: None }
+impl<'a, R: ?Sized> ReadAccess<'a, R> {
+    pub(crate) fn new(read: &'a R, realm: &'a RealmId) -> Self
+    where
+        R: Read,
+    {
+        Self { read: read.as_dyn(), reader_type: PhantomData, realm, source_filter: None, group_manager: None }
     }
 
     /// Restricts the view to the records that this caller may see.
@@ -92,13 +99,13 @@ impl<'a, R> ReadAccess<'a, R> {
     }
 
     /// Returns the state that is read, unless some users and groups are hidden from the caller.
-    pub(crate) fn unfiltered(self) -> Option<&'a R> {
+    pub(crate) fn unfiltered(self) -> Option<&'a dyn Read> {
         self.source_filter.is_none().then_some(self.read)
     }
 }
 
 #[expect(clippy::missing_errors_doc, reason = "stated once in the module documentation")]
-impl<R: Read> ReadAccess<'_, R> {
+impl<R: Read + ?Sized> ReadAccess<'_, R> {
     /// Returns the user with this ID.
     pub fn user(self, id: UserId) -> Result<Option<StoredRecord<Users>>, AbortError> {
         Ok(self.filter_users(user::get(self.read, self.realm, id)?).next())

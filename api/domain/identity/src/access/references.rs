@@ -10,14 +10,14 @@ use crate::users::group::Group;
 
 /// Whether the caller may give a group a name that a setting or policy is waiting for. That has the effect of editing
 /// them.
-pub(crate) fn can_resolve_references(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<bool, AbortError> {
+pub(crate) fn can_resolve_references(read: &dyn Read, realm: &RealmId, caller: &Caller) -> Result<bool, AbortError> {
     Ok(check_permissions(read, realm, caller, &[Permission::Administer])? == [true])
 }
 
 /// Whether the caller may rename or move a group that a Cedar policy names. An application that passes the old name in
 /// its requests no longer matches the policy, which lifts a `forbid`.
 pub(crate) fn can_rename_policy_group(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     caller: &Caller,
     group: &Group,

@@ -46,7 +46,7 @@ impl SourceFilter {
     /// Finds the user whom the source knows by this name.
     pub(super) fn find_user_by_name(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         name: &str,
     ) -> Result<Option<StoredRecord<Users>>, AbortError> {
@@ -63,7 +63,7 @@ impl SourceFilter {
     /// without a parent.
     pub(super) fn filter_group(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         mut group: StoredRecord<Groups>,
     ) -> Result<Option<StoredRecord<Groups>>, AbortError> {
         if group.row.source != self.name() {

@@ -19,13 +19,13 @@ use crate::users::user::Users;
 /// The missing permission that a denial reports if the user signed in too long ago.
 pub const RECENT_SIGN_IN: &str = "a recent sign-in";
 
-fn is_under_mfa_rule(read: &impl Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
+fn is_under_mfa_rule(read: &dyn Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
     realm::get(read, user.realm_id())?.map_or(Ok(false), |realm| factor::is_required(read, &realm.row, user))
 }
 
 impl AccessContext {
     /// Whether the caller is limited to their own data, because an MFA rule covers them and they used a single factor.
-    pub(super) fn lacks_required_factor(&self, read: &impl Read) -> Result<bool, AbortError> {
+    pub(super) fn lacks_required_factor(&self, read: &dyn Read) -> Result<bool, AbortError> {
         if Mutant::RoleWithoutStepUp.is_active() {
             return Ok(false);
         }
@@ -41,12 +41,12 @@ impl AccessContext {
 ///
 /// # Errors
 /// When storage fails.
-pub fn needs_step_up(read: &impl Read, session: &LiveSession) -> Result<bool, AbortError> {
+pub fn needs_step_up(read: &dyn Read, session: &LiveSession) -> Result<bool, AbortError> {
     Ok(!session.has_second_factor() && privileges_need_factor(read, session.user())?)
 }
 
 /// Whether the user has privileges, and an MFA rule covers them.
-pub(crate) fn privileges_need_factor(read: &impl Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
+pub(crate) fn privileges_need_factor(read: &dyn Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
     Ok(is_under_mfa_rule(read, user)? && is_privileged_user(read, user)?)
 }
 
@@ -54,7 +54,7 @@ pub(crate) fn privileges_need_factor(read: &impl Read, user: &StoredRecord<Users
 ///
 /// # Errors
 /// When storage fails.
-pub fn has_recent_login(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<bool, AbortError> {
+pub fn has_recent_login(read: &dyn Read, realm: &RealmId, caller: &Caller) -> Result<bool, AbortError> {
     let is_recent = |auth_time_ms| read.now().0.saturating_sub(auth_time_ms) <= RECENT_SIGN_IN_MS;
     Ok(match &caller.credential {
         CallerCredential::Session(_, hash) => {
@@ -70,7 +70,7 @@ pub fn has_recent_login(read: &impl Read, realm: &RealmId, caller: &Caller) -> R
 }
 
 /// Checks that the caller has used a second factor if an MFA rule covers them.
-pub(crate) fn require_strength(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<(), AbortError> {
+pub(crate) fn require_strength(read: &dyn Read, realm: &RealmId, caller: &Caller) -> Result<(), AbortError> {
     if AccessContext::resolve(read, realm, caller)?.lacks_required_factor(read)? {
         Err(AbortError::denied(PermissionDenial::StepUpRequired))
     } else {
@@ -83,7 +83,7 @@ pub(crate) fn require_strength(read: &impl Read, realm: &RealmId, caller: &Calle
 ///
 /// # Errors
 /// If the caller is `user` and must present their factor, or when storage fails.
-pub fn deny_skipped_factor(read: &impl Read, realm: &RealmId, caller: &Caller, user: UserId) -> Result<(), AbortError> {
+pub fn deny_skipped_factor(read: &dyn Read, realm: &RealmId, caller: &Caller, user: UserId) -> Result<(), AbortError> {
     let Some(hash) = caller.session_hash().filter(|_| caller.user_id() == Some(user)) else { return Ok(()) };
     if session::validate(read, realm, hash)?.is_ok_and(|session| session.has_skipped_factor()) {
         return Err(AbortError::denied(PermissionDenial::StepUpRequired));
@@ -129,7 +129,7 @@ pub fn can_add_credential(session: &LiveSession, now: Timestamp, stage: FormStag
 /// # Errors
 /// If the caller is `user` and must sign in again, or when storage fails.
 pub fn authorize_new_credential(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     caller: &Caller,
     user: UserId,

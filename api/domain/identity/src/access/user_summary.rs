@@ -13,7 +13,7 @@ impl AccessContext {
     /// Returns the caller's ID if this permission shows them other users only because they manage a group.
     pub(super) fn reads_as_group_manager(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         permission: Permission,
     ) -> Result<Option<UserId>, AbortError> {

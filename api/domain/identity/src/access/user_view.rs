@@ -10,7 +10,7 @@ use crate::realms::realm;
 /// Checks that the caller has a browser session, and could change the other user's account. That requires all of the
 /// user's privileges. The pages show sessions and tokens, so the caller must also be able to read those.
 pub(crate) fn authorize_user_view<'a>(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &'a RealmId,
     caller: &'a Caller,
     user: UserId,
@@ -26,7 +26,7 @@ pub(crate) fn authorize_user_view<'a>(
 ///
 /// # Errors
 /// When storage fails.
-pub fn can_view_user(read: &impl Read, realm: &RealmId, caller: &Caller, user: UserId) -> Result<bool, AbortError> {
+pub fn can_view_user(read: &dyn Read, realm: &RealmId, caller: &Caller, user: UserId) -> Result<bool, AbortError> {
     let is_enabled = realm::get(read, realm)?.is_some_and(|realm| realm.row.view_as_user_minutes != 0);
     Ok(is_enabled && is_allowed(authorize_user_view(read, realm, caller, user))?)
 }

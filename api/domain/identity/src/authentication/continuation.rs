@@ -101,7 +101,7 @@ pub struct VerifiedContinuation {
     pub issued_ms: u64,
 }
 
-fn derive_secret(read: &impl Read, realm: &RealmId, kind: ContinuationKind) -> Result<hmac::Tag, AbortError> {
+fn derive_secret(read: &dyn Read, realm: &RealmId, kind: ContinuationKind) -> Result<hmac::Tag, AbortError> {
     let root = hmac::Key::new(hmac::HMAC_SHA256, &load_client_secret_key(read, realm)?);
     let mut context = hmac::Context::with_key(&root);
     // Only the last part can contain a zero byte, so no two combinations of realm and kind share a key.
@@ -112,12 +112,12 @@ fn derive_secret(read: &impl Read, realm: &RealmId, kind: ContinuationKind) -> R
     Ok(context.sign())
 }
 
-fn derive_key(read: &impl Read, realm: &RealmId, kind: ContinuationKind) -> Result<hmac::Key, AbortError> {
+fn derive_key(read: &dyn Read, realm: &RealmId, kind: ContinuationKind) -> Result<hmac::Key, AbortError> {
     Ok(hmac::Key::new(hmac::HMAC_SHA256, derive_secret(read, realm, kind)?.as_ref()))
 }
 
 /// Uses AES-GCM-SIV (RFC 8452), because a transaction that is retried uses its nonce again.
-fn derive_cipher(read: &impl Read, realm: &RealmId, kind: ContinuationKind) -> Result<LessSafeKey, AbortError> {
+fn derive_cipher(read: &dyn Read, realm: &RealmId, kind: ContinuationKind) -> Result<LessSafeKey, AbortError> {
     let key = UnboundKey::new(&AES_256_GCM_SIV, derive_secret(read, realm, kind)?.as_ref());
     key.map(LessSafeKey::new).map_err(|_| AbortError::corrupt("continuation key"))
 }
@@ -125,7 +125,7 @@ fn derive_cipher(read: &impl Read, realm: &RealmId, kind: ContinuationKind) -> R
 /// Encrypts a payload and binds it to `context`. The result is URL-safe and has no timestamp. `nonce` must be fresh
 /// random bytes, and `kind` must not also be used for signing.
 pub(crate) fn encrypt(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     kind: ContinuationKind,
     context: &[u8],
@@ -141,7 +141,7 @@ pub(crate) fn encrypt(
 
 /// Returns the payload, or `None` unless [`encrypt`] produced the text for this realm, kind and context.
 pub(crate) fn decrypt(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     kind: ContinuationKind,
     context: &[u8],
@@ -158,7 +158,7 @@ pub(crate) fn decrypt(
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn sign(read: &impl Read, realm: &RealmId, kind: ContinuationKind, payload: &[u8]) -> Result<String, AbortError> {
+pub fn sign(read: &dyn Read, realm: &RealmId, kind: ContinuationKind, payload: &[u8]) -> Result<String, AbortError> {
     let mut out = payload.to_vec();
     out.extend_from_slice(&read.now().0.to_be_bytes());
     let tag = hmac::sign(&derive_key(read, realm, kind)?, &out);
@@ -172,7 +172,7 @@ pub fn sign(read: &impl Read, realm: &RealmId, kind: ContinuationKind, payload: 
 /// # Errors
 /// When storage fails, or this node is sealed.
 pub fn verify(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     kind: ContinuationKind,
     text: &str,

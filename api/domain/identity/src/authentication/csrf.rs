@@ -19,7 +19,7 @@ pub const MAX_FORM_AGE: Duration = Duration::from_hours(12);
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn issue_token(read: &impl Read, realm: &RealmId, browser: &TokenHash) -> Result<String, AbortError> {
+pub fn issue_token(read: &dyn Read, realm: &RealmId, browser: &TokenHash) -> Result<String, AbortError> {
     continuation::sign(read, realm, ContinuationKind::Csrf, browser.as_bytes())
 }
 
@@ -27,7 +27,7 @@ pub fn issue_token(read: &impl Read, realm: &RealmId, browser: &TokenHash) -> Re
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn verify_token(read: &impl Read, realm: &RealmId, browser: &TokenHash, posted: &str) -> Result<bool, AbortError> {
+pub fn verify_token(read: &dyn Read, realm: &RealmId, browser: &TokenHash, posted: &str) -> Result<bool, AbortError> {
     let verified = continuation::verify(read, realm, ContinuationKind::Csrf, posted, MAX_FORM_AGE)?;
     Ok(verified.is_some_and(|verified| verified.payload.ct_eq(browser.as_bytes()).into()))
 }

@@ -53,7 +53,7 @@ pub struct ValidatedLogout {
 /// # Errors
 /// When storage fails.
 pub fn evaluate(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     keys: &KeyCache,
     params: &LogoutParams<'_>,
@@ -95,7 +95,7 @@ impl LogoutHint {
         Self { user: claims.user, client: claims.client }
     }
 
-    fn from_short_hint(read: &impl Read, realm: &RealmId, text: &str) -> Result<Option<Self>, AbortError> {
+    fn from_short_hint(read: &dyn Read, realm: &RealmId, text: &str) -> Result<Option<Self>, AbortError> {
         let verified = continuation::verify(read, realm, ContinuationKind::Logout, text, REQUEST_LIFETIME)?;
         Ok(verified.and_then(|verified| {
             let text = String::from_utf8(verified.payload).ok()?;
@@ -111,7 +111,7 @@ impl LogoutHint {
 /// # Errors
 /// When storage fails, or this node is sealed.
 pub fn create_short_hint(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     keys: &KeyCache,
     id_token: &str,
@@ -122,7 +122,7 @@ pub fn create_short_hint(
 }
 
 fn build_redirect(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     client: &ClientId,
     uri: &str,

@@ -30,7 +30,7 @@ fn drill_schedule(newest: &SettingsVersion) -> Result<Option<(BackupSchedule, u6
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_due_drill(read: &impl Read) -> Result<Option<BackupSchedule>, AbortError> {
+pub fn find_due_drill(read: &dyn Read) -> Result<Option<BackupSchedule>, AbortError> {
     let Some(newest) = super::load_latest_version(read)? else { return Ok(None) };
     let Some((backup, interval)) = drill_schedule(&newest.row)? else { return Ok(None) };
     let is_due = newest.row.drill.is_none_or(|last| {
@@ -44,7 +44,7 @@ pub fn find_due_drill(read: &impl Read) -> Result<Option<BackupSchedule>, AbortE
 ///
 /// # Errors
 /// When storage fails.
-pub fn load_drill_status(read: &impl Read) -> Result<DrillStatus, AbortError> {
+pub fn load_drill_status(read: &dyn Read) -> Result<DrillStatus, AbortError> {
     let Some(newest) = super::load_latest_version(read)? else { return Ok(DrillStatus::default()) };
     let last = newest.row.drill.clone().unwrap_or_default();
     let succeeded_ms = Some(last.succeeded_ms).filter(|ms| *ms > 0);

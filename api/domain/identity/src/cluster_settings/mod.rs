@@ -29,7 +29,7 @@ pub use update::{KEPT_VERSIONS, SettingsError, find_new_backup_target, save_back
 ///
 /// # Errors
 /// When storage fails.
-pub fn load_current(read: &impl Read) -> Result<ClusterSettings, AbortError> {
+pub fn load_current(read: &dyn Read) -> Result<ClusterSettings, AbortError> {
     load_latest_version(read)?.map_or_else(|| Ok(ClusterSettings::default()), |stored| stored.row.settings())
 }
 
@@ -37,7 +37,7 @@ pub fn load_current(read: &impl Read) -> Result<ClusterSettings, AbortError> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn load_latest_version(read: &impl Read) -> Result<Option<StoredRecord<LatestSettings>>, AbortError> {
+pub fn load_latest_version(read: &dyn Read) -> Result<Option<StoredRecord<LatestSettings>>, AbortError> {
     read.get::<LatestSettings>(&())
 }
 
@@ -45,7 +45,7 @@ pub fn load_latest_version(read: &impl Read) -> Result<Option<StoredRecord<Lates
 ///
 /// # Errors
 /// When storage fails.
-pub fn load_earlier_version(read: &impl Read, version: u64) -> Result<Option<ClusterSettings>, AbortError> {
+pub fn load_earlier_version(read: &dyn Read, version: u64) -> Result<Option<ClusterSettings>, AbortError> {
     read.get::<PreviousSettings>(&version)?.map(|former| former.row.settings()).transpose()
 }
 

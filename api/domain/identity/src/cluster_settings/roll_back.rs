@@ -1,6 +1,6 @@
 //! Rolls the cluster settings back to an earlier version.
 
-use raft_store_core::{Read, Revision, Tx, TxDecision};
+use raft_store_core::{Revision, Tx, TxDecision};
 
 use super::record::PreviousSettings;
 use super::update::{SettingsError, load_for_update, write_version};

@@ -67,7 +67,7 @@ pub fn update(
 /// # Errors
 /// Only an [`AbortError`], which the caller must propagate.
 pub fn find_new_backup_target(
-    read: &impl Read,
+    read: &dyn Read,
     edit: impl FnOnce(&mut ClusterSettings),
     caller: &Caller,
 ) -> Result<Option<BackupSchedule>, AbortError> {

@@ -272,7 +272,7 @@ impl Table for ProvisionedUsers {
 /// # Errors
 /// When storage fails, or this node is sealed.
 pub fn sign_security_event_token(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &Realm,
     keys: &KeyCache,
     client: &StoredRecord<Clients>,

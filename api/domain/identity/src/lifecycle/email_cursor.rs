@@ -22,7 +22,7 @@ pub struct EmailCursor {
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, name: &str) -> Result<Option<EmailCursor>, AbortError> {
+pub fn get(read: &dyn Read, realm: &RealmId, name: &str) -> Result<Option<EmailCursor>, AbortError> {
     if read.level() < EmailCounts::SINCE {
         return Ok(None);
     }

@@ -99,7 +99,7 @@ fn canonical_mailbox(address: &str) -> String {
 
 /// Returns the key of the record for these parts.
 pub(super) fn hashed_key(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     parts: [&[u8]; 2],
 ) -> Result<(RealmId, [u8; 32]), AbortError> {
@@ -122,7 +122,7 @@ struct RateCounter {
 }
 
 impl RateCounter {
-    fn load(read: &impl Read, realm: &RealmId, limit: &'static RateLimit, subject: &[u8]) -> Result<Self, AbortError> {
+    fn load(read: &dyn Read, realm: &RealmId, limit: &'static RateLimit, subject: &[u8]) -> Result<Self, AbortError> {
         let key = hashed_key(read, realm, [limit.name, subject])?;
         let now = read.now().0;
         let mut row = read.get::<EmailCounts>(&key)?.map_or_else(EmailCount::default, |stored| stored.row);

@@ -55,7 +55,7 @@ pub fn is_language(tag: &str) -> bool {
 /// # Errors
 /// When storage fails.
 pub fn get(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     kind: &str,
     language: &str,
@@ -70,7 +70,7 @@ pub fn get(
 ///
 /// # Errors
 /// When storage fails.
-pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<EmailTemplates>>, AbortError> {
+pub fn list(read: &dyn Read, realm: &RealmId) -> Result<Vec<StoredRecord<EmailTemplates>>, AbortError> {
     if read.level() < EmailTemplates::SINCE { Ok(Vec::new()) } else { read.all::<TemplatesOfRealm>(realm) }
 }
 

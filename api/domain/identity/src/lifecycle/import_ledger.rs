@@ -67,7 +67,7 @@ fn apply_mask(id: &[u8], mut mask: [u8; 16]) -> [u8; 16] {
 
 impl ImportLedger {
     /// Loads a realm's ledger. Returns `None` if the upgrade is not finalised, and nothing can be imported.
-    pub(crate) fn load(read: &impl Read, realm: &RealmId) -> Result<Option<Self>, AbortError> {
+    pub(crate) fn load(read: &dyn Read, realm: &RealmId) -> Result<Option<Self>, AbortError> {
         if read.level() < Imports::SINCE {
             return Ok(None);
         }
@@ -86,7 +86,7 @@ impl ImportLedger {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn get(&self, read: &impl Read, name: &str) -> Result<Option<LedgerEntry>, AbortError> {
+    pub fn get(&self, read: &dyn Read, name: &str) -> Result<Option<LedgerEntry>, AbortError> {
         let (key, mask) = self.locate(name);
         let row = read.get::<Imports>(&key)?.map(|stored| stored.row);
         Ok(row.map(|row| LedgerEntry {

@@ -80,7 +80,7 @@ impl BlindWriteTable for LastUses {}
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, key: TimestampKey) -> Result<Option<Timestamp>, AbortError> {
+pub fn get(read: &dyn Read, realm: &RealmId, key: TimestampKey) -> Result<Option<Timestamp>, AbortError> {
     Ok(read.get::<LastUses>(&(realm.clone(), key))?.map(|stored| Timestamp(stored.row.at_ms)))
 }
 
@@ -89,7 +89,7 @@ pub fn get(read: &impl Read, realm: &RealmId, key: TimestampKey) -> Result<Optio
 ///
 /// # Errors
 /// When storage fails.
-pub fn tracked_since(read: &impl Read, realm: &RealmId, key: TimestampKey) -> Result<Timestamp, AbortError> {
+pub fn tracked_since(read: &dyn Read, realm: &RealmId, key: TimestampKey) -> Result<Timestamp, AbortError> {
     let since = [get(read, realm, key)?, restore::restored_at(read, realm)?];
     Ok(since.into_iter().flatten().max().unwrap_or(Timestamp(0)))
 }

@@ -49,7 +49,7 @@ impl Table for ExpiryNotices {
 /// # Errors
 /// When storage fails.
 pub fn load_expiry_notice(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     group: GroupId,
 ) -> Result<Option<StoredRecord<ExpiryNotices>>, AbortError> {

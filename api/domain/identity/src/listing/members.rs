@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use raft_store_core::{AbortError, Read as _, Revision, Timestamp, View};
+use raft_store_core::{AbortError, Revision, Timestamp, View};
 
 use super::RealmLists;
 use super::slots::RowSelection;

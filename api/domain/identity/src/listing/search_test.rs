@@ -55,7 +55,7 @@ fn lists(users: &[(u8, User)], groups: &[(u8, Group)]) -> (std::sync::Arc<Memory
     store.run(write).unwrap();
     let mut list_cache = ListCache::default();
     while !store.with_view(|view| list_cache.sync(view, 100)).unwrap() {}
-    let lists = list_cache.for_realm(ReadAccess::new(&(), &vo()));
+    let lists = store.with_view(|view| Ok(list_cache.for_realm(ReadAccess::new(view, &vo())))).unwrap();
     (store, lists)
 }
 

@@ -166,7 +166,7 @@ fn row_holds_names_emails_and_times_in_comparable_form() {
     store.run(write).unwrap();
     let mut list_cache = ListCache::default();
     sync_until_complete(&store, &mut list_cache, 10);
-    let lists = list_cache.for_realm(ReadAccess::new(&(), &vo()));
+    let lists = store.with_view(|view| Ok(list_cache.for_realm(ReadAccess::new(view, &vo())))).unwrap();
     let fields = lists.users.get(&id(1).0).unwrap();
     let values_of =
         |field| fields.values(field).map(|value| String::from_utf8_lossy(value).into_owned()).collect::<Vec<_>>();
@@ -200,6 +200,9 @@ fn users_with_a_second_factor_are_counted_per_realm() {
         };
         store.run(change).unwrap();
         sync_until_complete(&store, &mut list_cache, 10);
-        assert_eq!(list_cache.for_realm(ReadAccess::new(&(), &vo())).users_with_factor, expected);
+        assert_eq!(
+            store.with_view(|view| Ok(list_cache.for_realm(ReadAccess::new(view, &vo())))).unwrap().users_with_factor,
+            expected
+        );
     }
 }

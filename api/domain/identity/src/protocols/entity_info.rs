@@ -10,7 +10,7 @@ use crate::tokens::discovery::endpoint_url;
 ///
 /// # Errors
 /// When storage fails.
-pub fn load(read: &impl Read, realm: &StoredRecord<Realms>, categories: &str) -> Result<EntityInfo, AbortError> {
+pub fn load(read: &dyn Read, realm: &StoredRecord<Realms>, categories: &str) -> Result<EntityInfo, AbortError> {
     let row = &realm.row;
     let display_name = if row.display_name.is_empty() { realm.key.to_string() } else { row.display_name.clone() };
     let logo = realm::get_logo(read, &realm.key)?.and_then(|stored| {

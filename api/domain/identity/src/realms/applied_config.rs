@@ -44,7 +44,7 @@ impl Table for AppliedItems {
 /// # Errors
 /// When the caller lacks permission, or storage fails.
 pub fn get(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     section: &str,
     name: &str,

@@ -30,7 +30,7 @@ use crate::users::{group, identity_source, organisation, user};
 
 type ReferencesResult = Result<Vec<Reference>, AbortError>;
 
-fn find_in_settings(read: &impl Read, realm: &RealmId) -> ReferencesResult {
+fn find_in_settings(read: &dyn Read, realm: &RealmId) -> ReferencesResult {
     let resolve_target = |entry: &str| {
         let id = GroupId::parse(entry).ok().map(|id| group::get(read.unguarded(), realm, id)).transpose()?.flatten();
         Ok::<_, AbortError>(
@@ -56,7 +56,7 @@ fn find_in_settings(read: &impl Read, realm: &RealmId) -> ReferencesResult {
     Ok(references)
 }
 
-fn find_in_scope_policies(read: &impl Read, realm: &RealmId) -> ReferencesResult {
+fn find_in_scope_policies(read: &dyn Read, realm: &RealmId) -> ReferencesResult {
     let mut references = Vec::new();
     for stored in scope_policy::list(read, realm)? {
         let fields = stored.row.to_fields()?;
@@ -76,7 +76,7 @@ fn find_in_scope_policies(read: &impl Read, realm: &RealmId) -> ReferencesResult
     Ok(references)
 }
 
-fn find_in_exchange_policies(read: &impl Read, realm: &RealmId) -> ReferencesResult {
+fn find_in_exchange_policies(read: &dyn Read, realm: &RealmId) -> ReferencesResult {
     let mut references = Vec::new();
     for stored in exchange::policy::list(read, realm)? {
         let fields = stored.row.to_fields()?;
@@ -91,7 +91,7 @@ fn find_in_exchange_policies(read: &impl Read, realm: &RealmId) -> ReferencesRes
     Ok(references)
 }
 
-fn find_in_subscriptions(read: &impl Read, realm: &RealmId) -> ReferencesResult {
+fn find_in_subscriptions(read: &dyn Read, realm: &RealmId) -> ReferencesResult {
     let mut references = Vec::new();
     if read.level() >= Subscriptions::SINCE {
         for stored in read.all::<SubscriptionsOfRealm>(realm)? {
@@ -113,7 +113,7 @@ fn find_in_subscriptions(read: &impl Read, realm: &RealmId) -> ReferencesResult 
     Ok(references)
 }
 
-fn find_in_cedar_policies(read: &impl Read, realm: &RealmId) -> ReferencesResult {
+fn find_in_cedar_policies(read: &dyn Read, realm: &RealmId) -> ReferencesResult {
     let mut references = Vec::new();
     for version in cedar_policies::current_versions(read, realm)? {
         let client = version.client_id();
@@ -131,14 +131,14 @@ fn find_in_cedar_policies(read: &impl Read, realm: &RealmId) -> ReferencesResult
     Ok(references)
 }
 
-fn find_in_custom_claims(read: &impl Read, realm: &RealmId) -> ReferencesResult {
+fn find_in_custom_claims(read: &dyn Read, realm: &RealmId) -> ReferencesResult {
     let targets = custom_claim::list_targets(read, realm)?.into_iter();
     Ok(targets
         .map(|(owner, name, target)| Reference::new(ReferrerKind::CustomClaim, &name, &owner.to_string(), target))
         .collect())
 }
 
-fn find_in_sign_in_rules(read: &impl Read, realm: &RealmId) -> ReferencesResult {
+fn find_in_sign_in_rules(read: &dyn Read, realm: &RealmId) -> ReferencesResult {
     let to_reference = |(client, name, target): (Option<ClientId>, String, _)| {
         Reference::new(ReferrerKind::SignInRule, &name, &client.map_or_default(|id| format!("client {id}")), target)
     };
@@ -161,7 +161,7 @@ fn find_owned_claims(view: &View<'_>, realm: &RealmId, target: &ReferenceTarget)
 }
 
 /// Finds the references of VOs. A VO's name is the name of its root group, and part of every FQAN.
-fn find_in_vos(read: &impl Read, realm: &RealmId) -> ReferencesResult {
+fn find_in_vos(read: &dyn Read, realm: &RealmId) -> ReferencesResult {
     let realm_vos = voms::list(read)?.into_iter().filter(|vo| vo.key.0 == *realm);
     Ok(realm_vos
         .map(|vo| Reference::new(ReferrerKind::Vo, &vo.key.1, "", ReferenceTarget::GroupName(vo.key.1.to_string())))
@@ -169,8 +169,8 @@ fn find_in_vos(read: &impl Read, realm: &RealmId) -> ReferencesResult {
 }
 
 /// Finds all references to one kind of target from the referrers that have no index by target. Their number is limited.
-pub(super) fn find_by_kind(read: &impl Read, realm: &RealmId, kind: TargetKind) -> ReferencesResult {
-    let readers: &[fn(&_, &RealmId) -> ReferencesResult] = match kind {
+pub(super) fn find_by_kind(read: &dyn Read, realm: &RealmId, kind: TargetKind) -> ReferencesResult {
+    let readers: &[fn(&dyn Read, &RealmId) -> ReferencesResult] = match kind {
         TargetKind::User => &[find_in_scope_policies],
         TargetKind::Group => &[
             find_in_settings,
@@ -211,7 +211,7 @@ fn find_files_with_user(view: &View<'_>, realm: &RealmId, user: UserId) -> Resul
 }
 
 /// Finds the references that can be looked up by their target.
-fn find_by_target(read: &impl Read, realm: &RealmId, target: &ReferenceTarget) -> ReferencesResult {
+fn find_by_target(read: &dyn Read, realm: &RealmId, target: &ReferenceTarget) -> ReferencesResult {
     let view = read.unguarded();
     let mut references = Vec::new();
     let mut add = |kind, name: String, field: &str| references.push(Reference::new(kind, &name, field, target.clone()));
@@ -335,7 +335,7 @@ impl Reference {
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn list_referrers(read: &impl Read, realm: &RealmId, target: &ReferenceTarget) -> ReferencesResult {
+pub(crate) fn list_referrers(read: &dyn Read, realm: &RealmId, target: &ReferenceTarget) -> ReferencesResult {
     let mut references = Vec::new();
     for reference in find_by_kind(read, realm, target.kind())? {
         if reference.target == *target
@@ -357,7 +357,7 @@ pub(crate) fn list_referrers(read: &impl Read, realm: &RealmId, target: &Referen
 /// # Errors
 /// When storage fails.
 pub fn list_blockers(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     target: &ReferenceTarget,
 ) -> Result<Option<Referrers>, AbortError> {

@@ -56,7 +56,7 @@ fn fold_segments(name: &str) -> Vec<String> {
 
 /// Returns whether an unresolved reference has the full name of `new`, or a name below it, and the caller may not
 /// resolve that reference.
-pub(crate) fn is_reserved(read: &impl Read, realm: &RealmId, new: &Group, caller: &Caller) -> Result<bool, AbortError> {
+pub(crate) fn is_reserved(read: &dyn Read, realm: &RealmId, new: &Group, caller: &Caller) -> Result<bool, AbortError> {
     if access::can_resolve_references(read, realm, caller)? {
         return Ok(false);
     }
@@ -77,7 +77,7 @@ pub(crate) fn is_reserved(read: &impl Read, realm: &RealmId, new: &Group, caller
 
 /// Returns whether the full name of the group `id` would be the ID of another group.
 pub(crate) fn is_other_groups_id(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: GroupId,
     new: &Group,
@@ -90,7 +90,7 @@ pub(crate) fn is_other_groups_id(
 
 /// Returns the identity source that would give the group its old name again, or create it again. A source that uses SCIM
 /// would not.
-fn find_naming_source(read: &impl Read, group: &StoredRecord<Groups>) -> Result<Option<Reference>, AbortError> {
+fn find_naming_source(read: &dyn Read, group: &StoredRecord<Groups>) -> Result<Option<Reference>, AbortError> {
     let source =
         SourceId::parse(&group.row.source).map_or(Ok(None), |id| identity_source::get(read, group.realm_id(), &id))?;
     let by_name = source.filter(|source| source.row.settings.get(SCIM.name).is_none_or(|value| value != "true"));

@@ -26,7 +26,7 @@ pub fn parse_group_mapping(line: &str) -> Option<(&str, &str)> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn resolve_group(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<GroupId>, AbortError> {
+pub fn resolve_group(read: &dyn Read, realm: &RealmId, entry: &str) -> Result<Option<GroupId>, AbortError> {
     if let Ok(id) = GroupId::parse(entry)
         && group::get(read, realm, id)?.is_some()
     {
@@ -35,12 +35,12 @@ pub fn resolve_group(read: &impl Read, realm: &RealmId, entry: &str) -> Result<O
     Ok(group::find_by_full_name(read, realm, entry.trim_start_matches('/'))?.map(|group| group.id()))
 }
 
-fn to_id(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<String>, AbortError> {
+fn to_id(read: &dyn Read, realm: &RealmId, entry: &str) -> Result<Option<String>, AbortError> {
     Ok(resolve_group(read, realm, entry)?.map(|id| id.to_string()))
 }
 
 /// Returns the full name for an entry, unless that name would be read back as another group's ID.
-pub(crate) fn to_name(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<String>, AbortError> {
+pub(crate) fn to_name(read: &dyn Read, realm: &RealmId, entry: &str) -> Result<Option<String>, AbortError> {
     let Some(id) = resolve_group(read, realm, entry)? else { return Ok(None) };
     let Some(name) = group::full_name(read, realm, id)? else { return Ok(None) };
     Ok((resolve_group(read, realm, &name)? == Some(id)).then_some(name))
@@ -96,7 +96,7 @@ pub(super) fn visit_source(
 }
 
 /// Replaces the names of existing groups by their IDs, which release 0.3 understands too.
-pub(crate) fn bind_realm(read: &impl Read, realm: &RealmId, row: &mut Realm) -> Result<(), AbortError> {
+pub(crate) fn bind_realm(read: &dyn Read, realm: &RealmId, row: &mut Realm) -> Result<(), AbortError> {
     if Mutant::SettingsKeepGroupNames.is_active() {
         return Ok(());
     }
@@ -107,7 +107,7 @@ pub(crate) fn bind_realm(read: &impl Read, realm: &RealmId, row: &mut Realm) -> 
 ///
 /// # Errors
 /// When storage fails.
-pub fn with_group_names(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Realm, AbortError> {
+pub fn with_group_names(read: &dyn Read, realm: &StoredRecord<Realms>) -> Result<Realm, AbortError> {
     if Mutant::ExportWritesGroupIds.is_active() {
         return Ok(realm.row.clone());
     }
@@ -121,7 +121,7 @@ pub fn with_group_names(read: &impl Read, realm: &StoredRecord<Realms>) -> Resul
 /// # Errors
 /// When storage fails.
 pub fn bind_source(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     settings: &mut BTreeMap<String, String>,
 ) -> Result<(), AbortError> {
@@ -134,7 +134,7 @@ pub fn bind_source(
 /// # Errors
 /// When storage fails.
 pub fn render_source(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     settings: &mut BTreeMap<String, String>,
 ) -> Result<(), AbortError> {

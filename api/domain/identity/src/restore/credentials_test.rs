@@ -1,6 +1,6 @@
 //! Tests that the latest passwords, secrets, keys and tokens are the valid ones after a restore.
 
-use raft_store_core::{Read as _, Tx, TxDecision};
+use raft_store_core::{Tx, TxDecision};
 
 use super::testing::{
     begin_restore, count_by_kind, find_revocations, fork_restore_point, has_password, hash_password, plan_restore,

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{AbortError, AuditChain, Read as _, StoredRecord, View};
+use raft_store_core::{AbortError, AuditChain, StoredRecord, View};
 
 use super::restriction::{ExtractScope, Restriction};
 use super::table_lifecycle::RestoreStep;

@@ -44,8 +44,8 @@ pub(super) struct NewWorkloadBinding {
 impl NewWorkloadBinding {
     /// Returns the binding that reapplying this revocation would copy, unless the client had it at the restore point.
     pub(super) fn find(
-        restore_point: &impl Read,
-        last: &impl Read,
+        restore_point: &dyn Read,
+        last: &dyn Read,
         revocation: &Revocation,
     ) -> Result<Option<Self>, AbortError> {
         let (RevocationKind::ClientSecret, RevocationTarget::Client(id)) = (revocation.kind, &revocation.target) else {

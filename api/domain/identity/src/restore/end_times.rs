@@ -86,7 +86,7 @@ pub struct HeldEndTimeStatus {
 
 /// Returns the current status of the account or membership of a held end time.
 pub(crate) fn held_end_time_status(
-    read: &impl Read,
+    read: &dyn Read,
     held_date: &StoredRecord<HeldEndTimes>,
 ) -> Result<HeldEndTimeStatus, AbortError> {
     let (realm, user, group) = &held_date.key;

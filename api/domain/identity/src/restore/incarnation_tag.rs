@@ -1,7 +1,7 @@
 //! Distinguishes the access tokens of clusters that have the same signing keys and the same incarnation: two restores
 //! of one backup, or two recoveries from different survivors (ADR 0058).
 
-use raft_store_core::{AbortError, ClusterLevel, Read, Table, TableId, Tx};
+use raft_store_core::{AbortError, ClusterLevel, Read, Revision, Table, TableId, Tx};
 
 use super::pre_restore::incarnation_of;
 use crate::tables;
@@ -67,7 +67,7 @@ pub fn tag_incarnation(tx: &mut Tx<'_>, incarnation: u64, tag: &IncarnationTag) 
 
 /// Loads the tag of an incarnation. Reads nothing for the first incarnation, so there is no cost for a cluster that was
 /// never restored or recovered.
-fn load_tag(read: &impl Read, incarnation: u64) -> Result<Option<IncarnationTag>, AbortError> {
+fn load_tag(read: &dyn Read, incarnation: u64) -> Result<Option<IncarnationTag>, AbortError> {
     if incarnation == 0 || read.level() < IncarnationTags::SINCE {
         return Ok(None);
     }
@@ -75,18 +75,18 @@ fn load_tag(read: &impl Read, incarnation: u64) -> Result<Option<IncarnationTag>
 }
 
 /// Returns the tag for a token that is issued now.
-pub(crate) fn current_tag(read: &impl Read) -> Result<Option<IncarnationTag>, AbortError> {
-    load_tag(read, incarnation_of(read.revision()))
+pub(crate) fn current_tag(read: &dyn Read) -> Result<Option<IncarnationTag>, AbortError> {
+    load_tag(read, read.incarnation())
 }
 
 /// Returns whether a token was issued by another restore or recovery of this cluster's data.
-pub(crate) fn is_from_other_cluster(read: &impl Read, jti: &Jti) -> Result<bool, AbortError> {
+pub(crate) fn is_from_other_cluster(read: &dyn Read, jti: &Jti) -> Result<bool, AbortError> {
     let incarnation = incarnation_of(jti.revision);
-    if incarnation > incarnation_of(read.revision()) {
+    if incarnation > read.incarnation() {
         return Ok(true);
     }
     Ok(match load_tag(read, incarnation)? {
         Some(tag) => !jti.random.starts_with(&tag.prefix),
-        None => incarnation > 0 && jti.revision.0 > read.revision().0.saturating_add(MAX_LAG),
+        None => incarnation > 0 && !read.has_applied(Revision(jti.revision.0.saturating_sub(MAX_LAG))),
     })
 }

@@ -1,7 +1,7 @@
 //! Tests which tokens and sessions are valid after one or more restores.
 
 use prost::Message;
-use raft_store_core::{ClusterLevel, Read as _, Revision, StoreError};
+use raft_store_core::{ClusterLevel, Revision, StoreError};
 
 use super::testing::{begin_restore, begin_restore_with, fork_restore_point, restore_params, tag};
 use super::*;

@@ -1,6 +1,6 @@
 //! Counts the records of a restored state, and checks their referential integrity.
 
-use raft_store_core::{AbortError, Index as _, Key as _, Read as _, StoredRecord, Table, View};
+use raft_store_core::{AbortError, Index as _, Key as _, StoredRecord, Table, View};
 use serde::Serialize;
 
 use super::diff::realm_of;

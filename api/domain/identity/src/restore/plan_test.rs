@@ -1,7 +1,7 @@
 //! Tests the effects of the tables' declarations on a restore: records from the last state, held deadlines and listed
 //! restrictions.
 
-use raft_store_core::{Read as _, Table, Tx};
+use raft_store_core::{Table, Tx};
 
 use super::testing::{
     find_revocations, fork_restore_point, plan_restore, restore, set_account_end, setup, sync_operator,

@@ -6,13 +6,12 @@ use crate::ids::RealmId;
 use crate::realms::realm::Realms;
 use crate::tables;
 
-/// The revisions of incarnation n are between n × 2⁴⁴ and (n + 1) × 2⁴⁴.
-pub(crate) const INCARNATION_SHIFT: u32 = 44;
+pub(crate) const INCARNATION_SHIFT: u32 = Revision::INCARNATION_SHIFT;
 
 /// Returns the incarnation of the cluster that a revision belongs to.
 #[must_use]
 pub const fn incarnation_of(revision: Revision) -> u64 {
-    revision.0 >> INCARNATION_SHIFT
+    revision.incarnation()
 }
 
 /// Returns the first and the last revision that the restore did not retain between a past incarnation and the next.
@@ -64,9 +63,9 @@ impl Table for PastIncarnations {
 
 /// Returns the record of the incarnation that a revision belongs to. Reads nothing for a revision of the current
 /// incarnation.
-fn find_past_incarnation(read: &impl Read, issued: Revision) -> Result<Option<PastIncarnation>, AbortError> {
+fn find_past_incarnation(read: &dyn Read, issued: Revision) -> Result<Option<PastIncarnation>, AbortError> {
     let incarnation = incarnation_of(issued);
-    if incarnation >= incarnation_of(read.revision()) {
+    if incarnation >= read.incarnation() {
         return Ok(None);
     }
     Ok(read.get::<PastIncarnations>(&incarnation)?.map(|stored| stored.row))
@@ -74,8 +73,8 @@ fn find_past_incarnation(read: &impl Read, issued: Revision) -> Result<Option<Pa
 
 /// Returns when a realm was last restored or moved, alone or by the restore that began the current incarnation. Usage
 /// before that time is unknown.
-pub(crate) fn restored_at(read: &impl Read, realm: &RealmId) -> Result<Option<Timestamp>, AbortError> {
-    let previous = incarnation_of(read.revision()).checked_sub(1);
+pub(crate) fn restored_at(read: &dyn Read, realm: &RealmId) -> Result<Option<Timestamp>, AbortError> {
+    let previous = read.incarnation().checked_sub(1);
     let with_cluster = previous.map(|previous| read.get::<PastIncarnations>(&previous)).transpose()?.flatten();
     let alone = read.get::<Realms>(realm)?.and_then(|stored| stored.row.restore_mark).map(|mark| mark.restored_ms);
     Ok(with_cluster.map(|stored| stored.row.restored_ms).max(alone).map(Timestamp))
@@ -83,17 +82,17 @@ pub(crate) fn restored_at(read: &impl Read, realm: &RealmId) -> Result<Option<Ti
 
 /// Returns whether the current incarnation retains the revision `issued`: the state from which a token or similar was
 /// issued, or the commit that issued it.
-pub(crate) fn is_revision_retained(read: &impl Read, issued: Revision) -> Result<bool, AbortError> {
+pub(crate) fn is_revision_retained(read: &dyn Read, issued: Revision) -> Result<bool, AbortError> {
     Ok(find_past_incarnation(read, issued)?.is_none_or(|past| issued.0 <= past.last_revision))
 }
 
 /// Like [`is_revision_retained`], for a browser session.
-pub(crate) fn is_session_retained(read: &impl Read, issued: Revision) -> Result<bool, AbortError> {
+pub(crate) fn is_session_retained(read: &dyn Read, issued: Revision) -> Result<bool, AbortError> {
     Ok(find_past_incarnation(read, issued)?.is_none_or(|past| past.keep_sessions && issued.0 <= past.last_revision))
 }
 
 /// Returns whether a revision was written in an incarnation that a restore ended. If so, any later use of the written
 /// record is unknown.
-pub(crate) fn is_pre_restore(read: &impl Read, written: Revision) -> Result<bool, AbortError> {
+pub(crate) fn is_pre_restore(read: &dyn Read, written: Revision) -> Result<bool, AbortError> {
     Ok(find_past_incarnation(read, written)?.is_some())
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{AuditChain, Read as _, Tx};
+use raft_store_core::{AuditChain, Tx};
 
 use super::testing::{
     begin_restore, count_by_kind, find_revocations, fork_restore_point, has_password, hash_password, is_active,

@@ -16,17 +16,17 @@ const BATCH_SIZE: usize = 100;
 type FamilyKey = (RealmId, GrantId);
 
 /// A scan for the refresh token families that exist at the restore point and whose token was replaced after it.
-pub struct UsedFamilyScanner<'a, L> {
+pub struct UsedFamilyScanner<'a> {
     restore_point: &'a View<'a>,
-    last_state: &'a L,
+    last_state: &'a dyn Read,
     scanner: PagedScan<RefreshFamilies>,
     pending: Vec<FamilyKey>,
 }
 
-impl<'a, L: Read> UsedFamilyScanner<'a, L> {
+impl<'a> UsedFamilyScanner<'a> {
     /// Creates a scanner. `restore_point_view` is the state at the restore point, and `last` is the last known state.
     #[must_use]
-    pub const fn new(restore_point_view: &'a View<'a>, last: &'a L) -> Self {
+    pub const fn new(restore_point_view: &'a View<'a>, last: &'a dyn Read) -> Self {
         Self { restore_point: restore_point_view, last_state: last, scanner: PagedScan::new(), pending: Vec::new() }
     }
 
@@ -53,7 +53,7 @@ impl<'a, L: Read> UsedFamilyScanner<'a, L> {
 }
 
 /// Returns the revision at which the access tokens of a grant were last revoked.
-fn tokens_revoked_at(read: &impl Read, key: &FamilyKey) -> Result<Option<Revision>, AbortError> {
+fn tokens_revoked_at(read: &dyn Read, key: &FamilyKey) -> Result<Option<Revision>, AbortError> {
     Ok(read.get::<RevokedGrants>(key)?.map(|ended| ended.revision))
 }
 
@@ -66,7 +66,7 @@ fn tokens_revoked_at(read: &impl Read, key: &FamilyKey) -> Result<Option<Revisio
 ///
 /// # Errors
 /// When storage fails.
-pub fn copy_refresh_families(tx: &mut Tx<'_>, last: &impl Read, step: &[FamilyKey]) -> Result<usize, AbortError> {
+pub fn copy_refresh_families(tx: &mut Tx<'_>, last: &dyn Read, step: &[FamilyKey]) -> Result<usize, AbortError> {
     let mut copied = 0;
     for key in step {
         let (Some(own), Some(mut family)) = (tx.get::<RefreshFamilies>(key)?, last.get::<RefreshFamilies>(key)?) else {

@@ -10,7 +10,7 @@ use crate::events::audit::{self, Retentions};
 ///
 /// # Errors
 /// When storage fails.
-pub fn keep_longer_retention(tx: &mut Tx<'_>, last: &impl Read, chain: &AuditChain) -> Result<bool, AbortError> {
+pub fn keep_longer_retention(tx: &mut Tx<'_>, last: &dyn Read, chain: &AuditChain) -> Result<bool, AbortError> {
     let name = chain.name().to_owned();
     let Some(restored_retention) = tx.get::<Retentions>(&name)? else { return Ok(false) };
     let days = last.get::<Retentions>(&name)?.map(|last| last.row.keep_days);

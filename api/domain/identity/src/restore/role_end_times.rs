@@ -57,7 +57,7 @@ enum AnyRoleGrant {
 }
 
 impl AnyRoleGrant {
-    fn get(read: &impl Read, (realm, holder, role): &HeldRoleKey) -> Result<Option<Self>, AbortError> {
+    fn get(read: &dyn Read, (realm, holder, role): &HeldRoleKey) -> Result<Option<Self>, AbortError> {
         Ok(match role {
             AnyRole::Administrative(role) => read
                 .get::<RoleGrants>(&(realm.clone(), *holder, *role))?
@@ -218,7 +218,7 @@ pub fn apply_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) 
 
 /// Returns the role grant of a held end time, unless it was revoked or given another end time since the restore.
 fn find_unchanged_grant(
-    read: &impl Read,
+    read: &dyn Read,
     held_role_end: &StoredRecord<HeldRoleEnds>,
 ) -> Result<Option<AnyRoleGrant>, AbortError> {
     Ok(AnyRoleGrant::get(read, &held_role_end.key)?.filter(|grant| grant.expires_ms() == held_role_end.row.extended_ms))
@@ -226,7 +226,7 @@ fn find_unchanged_grant(
 
 /// Returns the current status of the role of a held end time.
 pub(crate) fn held_role_end_status(
-    read: &impl Read,
+    read: &dyn Read,
     held_role_end: &StoredRecord<HeldRoleEnds>,
 ) -> Result<HeldEndTimeStatus, AbortError> {
     let current_end_ms = AnyRoleGrant::get(read, &held_role_end.key)?.map(|grant| grant.expires_ms());

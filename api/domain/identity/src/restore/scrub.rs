@@ -4,9 +4,7 @@
 //! copied, keeping only the records that [`ScrubFilter`](super::ScrubFilter) accepts. The keys and secrets that a realm
 //! needs are stored by [`store_realm_secrets`](super::store_realm_secrets).
 
-use raft_store_core::{
-    AbortError, ClusterLevel, IndexSet as _, Key as _, Read as _, SetList as _, StoredRecord, Table, View,
-};
+use raft_store_core::{AbortError, ClusterLevel, IndexSet as _, Key as _, SetList as _, StoredRecord, Table, View};
 
 use super::diff::realm_of;
 use super::keep_latest;

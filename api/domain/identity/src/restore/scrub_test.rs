@@ -1,7 +1,7 @@
 //! Tests that a scrubbed copy contains nothing that identifies a user.
 
 use raft_store_core::layout::{self, KeyKind};
-use raft_store_core::{Keyspace, Read as _, TableId};
+use raft_store_core::{Keyspace, TableId};
 
 use super::{
     ScrubCounts, ScrubFilter, audit_scrub, extract_omissions, generate_realm_secrets, list_password_batches,

@@ -108,8 +108,6 @@ fn shortened_role_stays_shortened() {
 
 #[test]
 fn revoked_application_role_stays_revoked() {
-    use raft_store_core::Read as _;
-
     use crate::users::app_role::{RoleAssignment, RoleAssignments, RoleName};
     let assignment_key = (vo(), RoleHolder::User(ANNA), RoleName::from_stored("", "staff"));
     let has_assignment = |fixture: &TestRealm| {

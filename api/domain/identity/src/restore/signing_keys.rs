@@ -17,7 +17,7 @@ use crate::tokens::keys::{self, KeyState, SigningKeys};
 ///
 /// # Errors
 /// When storage fails.
-pub fn copy_signing_keys(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<bool, AbortError> {
+pub fn copy_signing_keys(tx: &mut Tx<'_>, last: &dyn Read, realm: &RealmId) -> Result<bool, AbortError> {
     let changed = copy_without_audit(tx, last, realm)?;
     if changed {
         let kids: Vec<String> = keys::list(tx, realm)?.into_iter().map(|key| key.key.1.to_string()).collect();
@@ -33,7 +33,7 @@ pub fn copy_signing_keys(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> 
 }
 
 /// Copies the signers of a realm's VOs from the last state, because sites trust only the latest signers.
-pub(super) fn copy_vo_signers(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<(), AbortError> {
+pub(super) fn copy_vo_signers(tx: &mut Tx<'_>, last: &dyn Read, realm: &RealmId) -> Result<(), AbortError> {
     for vo in voms::copy_latest_signers(tx, last, realm)? {
         WriteAccess::from_verified_secret(realm, &Caller::system()).record_event(
             tx,
@@ -46,7 +46,7 @@ pub(super) fn copy_vo_signers(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId
 }
 
 /// Like [`copy_signing_keys`], without an audit event.
-pub(super) fn copy_without_audit(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<bool, AbortError> {
+pub(super) fn copy_without_audit(tx: &mut Tx<'_>, last: &dyn Read, realm: &RealmId) -> Result<bool, AbortError> {
     let mut latest_keys = keys::list(last, realm)?;
     // Without any key the realm could not issue tokens.
     if latest_keys.is_empty() || realm::get_recoverable(tx, realm)?.is_none() {

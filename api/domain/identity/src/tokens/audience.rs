@@ -8,7 +8,7 @@ pub const MAX_AUDIENCES: usize = 32;
 pub const MAX_AUDIENCE_LEN: usize = 1024;
 
 /// The requested audiences, in order and without duplicates. Empty if none was requested.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Audience {
     values: Vec<String>,
     /// Whether later tokens of the same grant may have other audiences. This is the case with `aud` and `audience`, as

@@ -57,7 +57,7 @@ pub struct CredentialHolders {
 /// # Errors
 /// When storage fails.
 pub fn list_external_owners(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     id: &ClientId,
     scopes: &ScopeList,
@@ -84,7 +84,7 @@ impl PresentedCredential<'_> {
     /// When storage fails, or this node is sealed.
     pub fn find_holders(
         self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         keys: &KeyCache,
     ) -> Result<CredentialHolders, AbortError> {

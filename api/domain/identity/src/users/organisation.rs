@@ -109,7 +109,7 @@ pub fn parse_domain(text: &str) -> Option<String> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn has_any(read: &impl Read, realm: &RealmId) -> Result<bool, AbortError> {
+pub fn has_any(read: &dyn Read, realm: &RealmId) -> Result<bool, AbortError> {
     Ok(read.level() >= Organisations::SINCE && read.count_bound::<OrganisationsOfRealm>(realm)? != 0)
 }
 
@@ -118,7 +118,7 @@ pub fn has_any(read: &impl Read, realm: &RealmId) -> Result<bool, AbortError> {
 /// # Errors
 /// When storage fails.
 pub fn get(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     group: GroupId,
 ) -> Result<Option<StoredRecord<Organisations>>, AbortError> {
@@ -130,7 +130,7 @@ pub fn get(
 /// # Errors
 /// When storage fails.
 pub fn find_by_domain(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     text: &str,
 ) -> Result<Option<StoredRecord<Organisations>>, AbortError> {
@@ -143,7 +143,7 @@ pub fn find_by_domain(
 /// # Errors
 /// When storage fails.
 pub fn find_by_source(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     source: &SourceId,
 ) -> Result<Option<StoredRecord<Organisations>>, AbortError> {

@@ -36,17 +36,17 @@ impl ConfigContext {
         StoreRequest::new(&*self.request.id)
     }
 
-    pub(super) fn load_realm(&self, read: &impl Read) -> ConfigResult<StoredRecord<Realms>> {
+    pub(super) fn load_realm(&self, read: &dyn Read) -> ConfigResult<StoredRecord<Realms>> {
         Ok(realm::get(read, &self.realm)?.ok_or_else(realm_not_found)?)
     }
 
-    pub(super) fn authorize_read<'a, R: Read>(&'a self, read: &'a R) -> ConfigResult<ReadAccess<'a, R>> {
+    pub(super) fn authorize_read<'a, R: Read + ?Sized>(&'a self, read: &'a R) -> ConfigResult<ReadAccess<'a, R>> {
         Ok(access::authorize_read(read, &self.realm, &self.caller, Permission::ReadRealm)?)
     }
 
     /// Checks that the realm exists, that the caller has the permission, and that the cluster level supports recording
     /// applied items.
-    pub(super) fn authorize(&self, read: &impl Read, permission: Permission) -> ConfigResult<()> {
+    pub(super) fn authorize(&self, read: &dyn Read, permission: Permission) -> ConfigResult<()> {
         self.load_realm(read)?;
         access::authorize(read, &self.realm, &self.caller, permission)?;
         if read.level() < applied_config::SINCE {

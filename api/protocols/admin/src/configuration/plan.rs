@@ -38,7 +38,7 @@ pub(super) fn validate_item_count(items: &ConfigItemsRequest) -> Result<(), Prob
 
 /// Returns the stored item if the files contain exactly what an export would.
 pub(super) fn find_unchanged(
-    read: &impl Read,
+    read: &dyn Read,
     context: &ConfigContext,
     desired: &DesiredItem,
 ) -> ConfigResult<Option<StoredItem>> {

@@ -98,7 +98,7 @@ impl RouteRequirement<Services> for RealmCall {
             .map_err(|_| bad_request("The query string is malformed"))?;
         let after =
             query.into_iter().find(|(name, value)| name == "after" && !value.is_empty()).map(|(_, value)| value);
-        let context = ConfigContext { services: services.clone(), realm: call.realm.key, caller, request };
+        let context = ConfigContext { services: services.clone(), realm: call.realm.key.clone(), caller, request };
         if call.incoming.has_body() {
             // Authorize before reading the body: a simulation's body is too large to accept from every token holder.
             services

@@ -43,7 +43,7 @@ impl LoginCall {
     pub(crate) async fn authorize(self, services: Services, permission: Permission) -> Result<ClusterCall, Rejection> {
         let caller = self.0.caller().at_admin_api();
         let BearerCall { mut incoming, realm, .. } = self.0;
-        let realm = realm.key;
+        let realm = realm.key.clone();
         let path: RealmPath = incoming.path().await.map_err(|rejection| rejection.respond(ErrorFormat::Problem))?;
         if !path.realm.eq_ignore_ascii_case(realm.as_str()) {
             let detail = format!("This login is valid only for the realm {realm}");
@@ -64,7 +64,7 @@ impl LoginCall {
 pub(crate) async fn whoami(services: Services, LoginCall(call): LoginCall) -> Result<Json<LoginView>, Problem> {
     let caller = call.caller().at_admin_api();
     let request = call.incoming.context.store_request();
-    let realm = call.realm.key;
+    let realm = call.realm.key.clone();
     let load = |view: &View<'_>| -> Result<LoginView, HandlerError<Problem>> {
         let user = access::authorize_cli_login(view, &realm, &caller)?;
         let id = user.key.1;

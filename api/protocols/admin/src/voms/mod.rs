@@ -38,7 +38,7 @@ async fn resolve_vo_name(call: &ClusterCall, path: &VoPath) -> Result<VoName, Pr
     .await
 }
 
-fn load_vo(read: &impl Read, realm: &RealmId, name: &VoName) -> Result<StoredRecord<Vos>, HandlerError<Problem>> {
+fn load_vo(read: &dyn Read, realm: &RealmId, name: &VoName) -> Result<StoredRecord<Vos>, HandlerError<Problem>> {
     Ok(voms::get(read, realm, name)?.ok_or_else(vo_not_found)?)
 }
 

@@ -131,7 +131,7 @@ async fn remove_member(call: IamCall<(), AccountGroupPath>) -> Result<(), IamErr
 /// Returns the user and the group, if both exist. Callers who may not manage the group do not learn whether they exist.
 fn require_user_and_group(
     call: &AuthenticatedCall,
-    read: &impl Read,
+    read: &dyn Read,
     ids: &Result<(UserId, GroupId), IamError>,
 ) -> Result<(UserId, GroupId), woad_identity::transaction_step::HandlerError<IamError>> {
     let permission = ids.as_ref().map_or(Permission::Provision, |(_, group)| Permission::ManageGroup(*group));

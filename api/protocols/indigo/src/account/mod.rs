@@ -33,7 +33,7 @@ pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
 /// Loads a user, if the caller has this permission.
 fn load_user(
     call: &AuthenticatedCall,
-    read: &impl Read,
+    read: &dyn Read,
     permission: Permission,
     id: UserId,
 ) -> Result<StoredRecord<Users>, HandlerError<IamError>> {

@@ -52,7 +52,7 @@ fn parse_account_id(path: &IdPath) -> Result<UserId, IamError> {
 
 fn load_signature(
     call: &AuthenticatedCall,
-    read: &impl Read,
+    read: &dyn Read,
     permission: Permission,
     id: UserId,
 ) -> Result<SignatureView, HandlerError<IamError>> {

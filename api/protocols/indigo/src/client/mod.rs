@@ -45,7 +45,7 @@ pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
 fn load_client(
     call: &AuthenticatedCall,
     text: &str,
-    read: &impl Read,
+    read: &dyn Read,
     permission: Permission,
 ) -> Result<StoredRecord<Clients>, HandlerError<IamError>> {
     let access = call.authorize_read(read, permission)?;

@@ -29,7 +29,7 @@ pub(super) fn add_operations(table: OperationTable) -> OperationTable {
 
 /// Returns whether the caller may read users. Client administrators may not, and could otherwise read any user by
 /// making them an owner.
-fn can_read_users(call: &AuthenticatedCall, read: &impl Read) -> Result<bool, AbortError> {
+fn can_read_users(call: &AuthenticatedCall, read: &dyn Read) -> Result<bool, AbortError> {
     match call.authorize(read, Permission::ReadUsers) {
         Ok(_) => Ok(true),
         Err(abort) if abort.denial().is_some() => Ok(false),

@@ -27,7 +27,7 @@ pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
 /// Loads a group, if the caller has this permission.
 fn load_group(
     call: &AuthenticatedCall,
-    read: &impl Read,
+    read: &dyn Read,
     permission: Permission,
     id: GroupId,
 ) -> Result<StoredRecord<Groups>, HandlerError<IamError>> {

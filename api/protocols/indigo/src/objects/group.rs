@@ -40,7 +40,7 @@ pub(crate) struct GroupExtension {
     pub(crate) labels: Option<Vec<LabelObject>>,
 }
 
-impl<R: Read> ObjectRenderer<'_, R> {
+impl<R: Read + ?Sized> ObjectRenderer<'_, R> {
     /// Renders a group.
     ///
     /// # Errors

@@ -25,13 +25,13 @@ const USER_EXTENSION_SCHEMA: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
 const GROUP_EXTENSION_SCHEMA: &str = "urn:indigo-dc:scim:schemas:IndigoGroup";
 
 /// Converts one realm's records to INDIGO IAM's objects.
-pub(crate) struct ObjectRenderer<'a, R> {
+pub(crate) struct ObjectRenderer<'a, R: ?Sized> {
     access: ReadAccess<'a, R>,
     base_url: String,
     include: ScimInclude,
 }
 
-impl<'a, R: Read> ObjectRenderer<'a, R> {
+impl<'a, R: Read + ?Sized> ObjectRenderer<'a, R> {
     /// Creates a renderer for the records that this caller may read in a realm.
     #[must_use]
     pub(crate) fn new(access: ReadAccess<'a, R>, realm: &Realm) -> Self {

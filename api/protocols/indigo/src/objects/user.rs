@@ -294,7 +294,7 @@ fn render_saml_id(linked: &LinkedIdentity) -> SamlId {
     SamlId { idp_id: linked.issuer.clone(), user_id: user.to_owned(), attribute_id: attribute.to_owned() }
 }
 
-impl<R: Read> ObjectRenderer<'_, R> {
+impl<R: Read + ?Sized> ObjectRenderer<'_, R> {
     /// Renders a user in full.
     ///
     /// # Errors

@@ -3,6 +3,7 @@
 use std::marker::PhantomData;
 use std::net::IpAddr;
 use std::ops::Deref;
+use std::sync::Arc;
 
 use bytes::Bytes;
 use raft_store_core::{
@@ -83,7 +84,7 @@ impl AuthenticatedCall {
         let (mut incoming, realm, caller, scopes) = if presented.is_some() {
             let call = BearerCall::authenticate(services, incoming, TokenLocation::Header, ErrorFormat::Iam).await?;
             let caller = call.caller();
-            (call.incoming, call.realm, caller, Some(call.bearer.scopes))
+            (call.incoming, Arc::unwrap_or_clone(call.realm), caller, Some(call.bearer.scopes.clone()))
         } else {
             let realm = host::resolve_realm(services, &incoming.context, &incoming.parts).await;
             let realm = realm.map_err(|error| match error {
@@ -217,7 +218,7 @@ impl AuthenticatedCall {
     /// When the caller lacks the permission.
     pub(crate) fn authorize<'c>(
         &'c self,
-        read: &impl Read,
+        read: &dyn Read,
         permission: Permission,
     ) -> Result<access::WriteAccess<'c>, AbortError> {
         access::authorize(read, &self.realm.key, &self.caller, permission)
@@ -227,7 +228,7 @@ impl AuthenticatedCall {
     ///
     /// # Errors
     /// When the caller lacks the permission.
-    pub(crate) fn authorize_read<'a, R: Read>(
+    pub(crate) fn authorize_read<'a, R: Read + ?Sized>(
         &'a self,
         read: &'a R,
         permission: Permission,
@@ -239,7 +240,7 @@ impl AuthenticatedCall {
     ///
     /// # Errors
     /// When storage fails, or the realm no longer exists.
-    pub(crate) fn load_realm(&self, read: &impl Read) -> Result<StoredRecord<Realms>, HandlerError<IamError>> {
+    pub(crate) fn load_realm(&self, read: &dyn Read) -> Result<StoredRecord<Realms>, HandlerError<IamError>> {
         Ok(realm::get(read, &self.realm.key)?.ok_or(IamError::Bearer(BearerError::Invalid))?)
     }
 

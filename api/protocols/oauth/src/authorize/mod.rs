@@ -88,7 +88,7 @@ struct ResolvedRequest {
 impl ResolvedRequest {
     fn resolve(
         services: &Services,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         call: &RawParametersCall,
         source: &RequestSource,
@@ -120,7 +120,7 @@ impl ResolvedRequest {
     }
 
     fn from_continuation(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         call: &RawParametersCall,
         text: &str,
@@ -144,7 +144,7 @@ impl ResolvedRequest {
     /// it records when the request was made.
     fn forward_to(
         self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         path: &'static str,
     ) -> Result<NextStep, AbortError> {

@@ -5,17 +5,19 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use axum::response::Response;
-use raft_store_core::{AbortError, Freshness, Read, StoreError, StoreRequest, StoreResponse, Tx, TxDecision, View};
+use raft_store_core::{
+    AbortError, Freshness, Read as _, StoreError, StoreRequest, StoreResponse, StoredRecord, Tx, TxDecision, View,
+};
 use woad_connectors::refresh_user;
 use woad_http::{ClientCall, Services};
 use woad_identity::ClientId;
-use woad_identity::clients::client::GrantType;
 use woad_identity::clients::client::registration::{self, should_record_use};
-use woad_identity::realms::realm;
+use woad_identity::clients::client::{AuthenticatedClient, GrantType};
+use woad_identity::realms::realm::{self, Realms};
 use woad_identity::tokens::credential_holder::{PresentedCredential, list_external_owners};
 use woad_identity::tokens::keys::Signer;
 use woad_identity::tokens::scope::ScopeList;
-use woad_identity::tokens::token::{IssueTokenRequest, PreparedToken, TokenSubject, decide, issue};
+use woad_identity::tokens::token::{CachedPermit, IssueTokenRequest, PreparedToken, TokenSubject, decide, issue};
 
 use super::TokenRequest;
 use super::error::TokenError;
@@ -28,32 +30,60 @@ const RECORD_USE_TIMEOUT: Duration = Duration::from_millis(500);
 /// The token to sign, its signer, and whether the client's last use must be recorded.
 type TokenDecision = (PreparedToken, Arc<Signer>, bool);
 
-/// Decides on the token and finds the signing key, in the view in which the client was authenticated.
-fn evaluate(
-    services: &Services,
-    read: &impl Read,
-    (realm, client): &RealmClient,
-    scopes: Option<&ScopeList>,
-    params: &TokenRequest,
-    random: [u8; 16],
-) -> Result<Result<TokenDecision, TokenError>, AbortError> {
-    let issue_request = IssueTokenRequest {
+fn build_issue_request<'a>(
+    client: &'a AuthenticatedClient,
+    scopes: Option<&'a ScopeList>,
+    params: &'a TokenRequest,
+) -> IssueTokenRequest<'a> {
+    IssueTokenRequest {
         client,
         subject: TokenSubject::Client,
         grant_type: GrantType::ClientCredentials,
         scopes,
         audience: &params.audience,
         expires_in: params.expires_in,
-    };
-    let permit = match decide(read, realm, &issue_request)? {
+    }
+}
+
+/// Decides on the token and finds the signing key, in the view in which the client was authenticated.
+fn evaluate(
+    services: &Services,
+    view: &View<'_>,
+    realm: &StoredRecord<Realms>,
+    request: &IssueTokenRequest<'_>,
+    random: [u8; 16],
+) -> Result<Result<TokenDecision, TokenError>, AbortError> {
+    let cache = &services.query_cache;
+    let permit = match CachedPermit::decide(view, cache, realm, request)? {
         Ok(permit) => permit,
         Err(denial) => return Ok(Err(denial.into())),
     };
-    let signer = match services.keys.signer(read, &realm.key, realm.row.access_token_alg()?)? {
+    let signer = match services.keys.cached_signer(view, cache, &realm.key, realm.row.access_token_alg()?)? {
         Ok(signer) => signer,
         Err(no_key) => return Ok(Err(no_key.into())),
     };
-    let is_use_record_due = should_record_use(client.record(), read.now());
+    let is_use_record_due = should_record_use(request.client.record(), view.now());
+    Ok(permit.issue(&signer, random).map(|prepared| (prepared, signer, is_use_record_due)).map_err(TokenError::from))
+}
+
+/// Works like [`evaluate`] in the transaction that consumes single-use credentials. It must guard what it reads, and so
+/// cannot use cached results.
+fn evaluate_in_transaction(
+    services: &Services,
+    tx: &Tx<'_>,
+    realm: &StoredRecord<Realms>,
+    request: &IssueTokenRequest<'_>,
+    random: [u8; 16],
+) -> Result<Result<TokenDecision, TokenError>, AbortError> {
+    let permit = match decide(tx, realm, request)? {
+        Ok(permit) => permit,
+        Err(denial) => return Ok(Err(denial.into())),
+    };
+    let signer = match services.keys.signer(tx, &realm.key, realm.row.access_token_alg()?)? {
+        Ok(signer) => signer,
+        Err(no_key) => return Ok(Err(no_key.into())),
+    };
+    let is_use_record_due = should_record_use(request.client.record(), tx.now());
     Ok(issue(&permit, &signer, random, None)
         .map(|prepared| (prepared, signer, is_use_record_due))
         .map_err(TokenError::from))
@@ -70,16 +100,17 @@ pub(super) async fn grant(
     let scopes = scopes.as_ref();
     let random = services.random()?;
     let outcome = if call.is_single_use() {
-        let evaluate =
-            |tx: &Tx<'_>, authenticated: &RealmClient| evaluate(services, tx, authenticated, scopes, params, random);
+        let evaluate = |tx: &Tx<'_>, (realm, client): &RealmClient| {
+            evaluate_in_transaction(services, tx, realm, &build_issue_request(client, scopes, params), random)
+        };
         Box::pin(revalidate_owners(services, call, scopes)).await?;
         Box::pin(read_with_single_use_credentials(services, call, evaluate)).await?
     } else {
         let freshness = Freshness::Issuing { grace: call.realm.row.grace() };
         let has_owner_scopes = AtomicBool::new(false);
-        let evaluate = |view: &View<'_>, authenticated: &RealmClient| {
-            has_owner_scopes.store(!authenticated.1.record().owner_scope.is_empty(), Ordering::Relaxed);
-            evaluate(services, view, authenticated, scopes, params, random)
+        let evaluate = |view: &View<'_>, (realm, client): &RealmClient| {
+            has_owner_scopes.store(!client.record().owner_scope.is_empty(), Ordering::Relaxed);
+            evaluate(services, view, realm, &build_issue_request(client, scopes, params), random)
         };
         let outcome = evaluate_in_view(services, call, freshness, evaluate).await?;
         if has_owner_scopes.load(Ordering::Relaxed) && outcome.age.is_zero() {
@@ -125,7 +156,7 @@ async fn revalidate_owners(
     let Ok(id) = ClientId::parse(&call.credentials.client_id) else { return Ok(false) };
     let is_due = |view: &View<'_>| {
         Ok(!list_external_owners(view, &call.realm, &id, &scopes)?.is_empty()
-            && authenticate_client(view, call)?.is_ok())
+            && authenticate_client(services, view, call)?.is_ok())
     };
     let is_due = services.store.view(&call.context.store_request(), Freshness::Local, is_due).await?.value;
     if is_due {
@@ -143,7 +174,7 @@ async fn evaluate_in_view<T: Send>(
 ) -> Result<StoreResponse<Result<T, TokenError>>, StoreError> {
     let request = call.context.store_request();
     let decide = |freshness| {
-        let query = |view: &View<'_>| match authenticate_client(view, call)? {
+        let query = |view: &View<'_>| match authenticate_client(services, view, call)? {
             Ok(authenticated) => evaluate(view, &authenticated),
             Err(error) => Ok(Err(error.into())),
         };

@@ -64,7 +64,7 @@ async fn map_store_error(services: &Services, call: &ClientCall, code: &str, err
     }
     let request = call.context.store_request();
     let lookup = services.store.view(&request, Freshness::Local, |view| {
-        Ok(match authenticate_client(view, call)? {
+        Ok(match authenticate_client(services, view, call)? {
             Ok((_, client)) => device::may_be_approved(view, &client, code)?,
             Err(_) => false,
         })

@@ -1,6 +1,8 @@
 //! The password grant (RFC 6749 §4.3), for clients that cannot open a browser and that users entrust with their
 //! password.
 
+use std::sync::Arc;
+
 use axum::response::Response;
 use raft_store_core::{StoreResponse, TxDecision};
 use woad_connectors::hooks::HookClient;
@@ -46,7 +48,7 @@ async fn redeem_after_hooks(
                 services,
                 tx,
                 call,
-                &(realm, client),
+                &(Arc::new(realm), client),
                 |tx, realm, client, _| redeem_password(tx, realm, client, presented),
                 |redeemed| &redeemed.permit,
             )

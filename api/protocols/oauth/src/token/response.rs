@@ -2,10 +2,10 @@
 
 use std::fmt;
 
-use axum::Json;
-use axum::response::{IntoResponse, Response};
+use axum::response::Response;
 use serde::Serialize;
-use woad_http::ClientCall;
+use woad_http::middleware::AccessLogged;
+use woad_http::{ClientCall, json_response};
 use woad_identity::clients::client::GrantType;
 use woad_identity::protocols::oauth::refresh::RefreshToken;
 use woad_identity::tokens::keys::Signer;
@@ -13,6 +13,11 @@ use woad_identity::tokens::scope::{Scope, ScopeList};
 use woad_identity::tokens::token::PreparedToken;
 
 use super::redeem::LoggedSubject;
+
+/// The target of the log line for an issued token.
+const LOG_TARGET: &str = "woad::issued";
+/// An upper bound on the size of a response's field names and short values.
+const RESPONSE_OVERHEAD_BYTES: usize = 256;
 
 /// The successful token response (RFC 6749 §5.1), with the fields in INDIGO's order.
 #[derive(Serialize)]
@@ -58,13 +63,14 @@ pub(super) struct IssuedTokens<'a> {
 
 impl IssuedTokens<'_> {
     /// Writes the log line and builds the response. The line has our own fields and those of INDIGO's event, except for
-    /// the claims: they can hold more personal data than readers of logs need.
+    /// the claims: they can hold more personal data than readers of logs need. It also has the fields of the request's
+    /// line in the access log, which it replaces.
     pub(super) fn respond(&self, call: &ClientCall) -> Response {
         let client_id = call.credentials.client_id.as_str();
         let kid = self.signer.kid();
         let alg = self.signer.alg().name();
         tracing::info!(
-            target: "woad::issued",
+            target: LOG_TARGET,
             category = "TOKEN",
             "@type" = "AccessTokenIssuedEvent",
             principal = client_id,
@@ -85,6 +91,10 @@ impl IssuedTokens<'_> {
             refresh_token = self.refresh_token.is_some(),
             id_token = self.id_token.is_some(),
             request_id = %call.context.id,
+            route = "/token",
+            method = %"POST",
+            status = 200_u16,
+            micros = u64::try_from(call.context.elapsed().as_micros()).unwrap_or(u64::MAX),
             peer = call.context.client_ip().map(tracing::field::display),
             "access token issued"
         );
@@ -97,6 +107,15 @@ impl IssuedTokens<'_> {
             id_token: self.id_token,
             issued_token_type: self.issued_token_type,
         };
-        Json(body).into_response()
+        let texts = [Some(body.access_token), Some(&body.scope), body.refresh_token, body.id_token];
+        let mut json =
+            Vec::with_capacity(RESPONSE_OVERHEAD_BYTES + texts.into_iter().flatten().map(str::len).sum::<usize>());
+        // Writing strings and numbers to a vector cannot fail.
+        let _ = serde_json::to_writer(&mut json, &body);
+        let mut response = json_response(json);
+        if tracing::event_enabled!(target: LOG_TARGET, tracing::Level::INFO) {
+            response.extensions_mut().insert(AccessLogged);
+        }
+        response
     }
 }

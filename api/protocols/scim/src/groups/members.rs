@@ -155,7 +155,7 @@ impl MemberPlanner<'_> {
     /// Builds the representation of a member against which a filter is evaluated.
     fn member_resource(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         user: UserId,
         with_name: bool,
     ) -> Result<Map<String, Value>, AbortError> {

@@ -43,7 +43,7 @@ impl VoCall {
         let sent =
             parse_pairs(incoming.parts.uri.query().unwrap_or_default().as_bytes()).map_err(JsonApiError::from)?;
         let parameter_names = sent.into_iter().map(|(name, _)| name).collect();
-        Ok(Self { caller, realm: realm.key, vo, query, parameter_names, context: incoming.context })
+        Ok(Self { caller, realm: realm.key.clone(), vo, query, parameter_names, context: incoming.context })
     }
 
     /// Returns the query, rejecting any parameter that is not in `allowed`. If a misspelt `issuer` were ignored, the

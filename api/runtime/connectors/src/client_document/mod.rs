@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use http::HeaderValue;
 use http::header::CONTENT_TYPE;
+use raft_store_core::store::BoxFuture;
 use raft_store_core::{Freshness, Read as _, StoreError, StoredRecord, Timestamp};
 use serde::de::IgnoredAny;
 use woad_http::client_keys::cache_ttl;
@@ -59,7 +60,7 @@ impl DocumentResolver<'_> {
             return Ok(Ok(None));
         }
         let result = match document::parse_client_id(client_id) {
-            Ok(id) => Box::pin(self.resolve_url(&id, if_unknown)).await?,
+            Ok(id) => self.resolve_url(&id, if_unknown).await?,
             Err(_) if if_unknown == IfUnknown::Ignore => Ok(None),
             Err(error) => Err(error),
         };
@@ -71,34 +72,44 @@ impl DocumentResolver<'_> {
         Caller::anonymous(self.context.client_ip(), self.context.id.as_ref())
     }
 
-    async fn resolve_url(&self, id: &ClientId, if_unknown: IfUnknown) -> Result<DocumentResult, StoreError> {
-        let request = self.context.store_request();
-        let lookup = self.services.store.view(&request, Freshness::Linearizable, |view| {
-            let need = document::find_fetch_need(view, &self.realm.key, id)?;
-            Ok((need, document::has_outdated_scopes(view, &self.realm.key, id)?, view.now()))
-        });
-        let (need, has_outdated_scopes, now) = lookup.await?.value;
-        if has_outdated_scopes && need.is_ok() {
-            let (store, request, caller) = (&self.services.store, self.context.store_request(), self.caller());
-            store.transact(&request, |tx| document::update_scopes(tx, &self.realm.key, id, &caller)).await?;
-        }
-        let need = match (need, if_unknown) {
-            (Ok(None), _) | (Ok(Some(FetchNeed::NewClient { .. })) | Err(_), IfUnknown::Ignore) => return Ok(Ok(None)),
-            (Ok(Some(FetchNeed::NewClient { .. })), IfUnknown::Reject) => return Ok(Err(DocumentError::NotStored)),
-            (Err(error), _) => return Ok(Err(error)),
-            (Ok(Some(need)), _) => need,
-        };
-        let is_within_grace = matches!(need, FetchNeed::Refresh { is_within_grace: true });
-        Ok(match self.load(id, &need, now).await? {
-            Err(error) if is_within_grace && error.is_transient() => Ok(None),
-            Err(error) if matches!(need, FetchNeed::Refresh { .. }) && !error.is_transient() => {
+    fn resolve_url<'a>(
+        &'a self,
+        id: &'a ClientId,
+        if_unknown: IfUnknown,
+    ) -> BoxFuture<'a, Result<DocumentResult, StoreError>> {
+        Box::pin(async move {
+            let request = self.context.store_request();
+            let lookup = self.services.store.view(&request, Freshness::Linearizable, |view| {
+                let need = document::find_fetch_need(view, &self.realm.key, id)?;
+                Ok((need, document::has_outdated_scopes(view, &self.realm.key, id)?, view.now()))
+            });
+            let (need, has_outdated_scopes, now) = lookup.await?.value;
+            if has_outdated_scopes && need.is_ok() {
                 let (store, request, caller) = (&self.services.store, self.context.store_request(), self.caller());
-                store
-                    .transact(&request, |tx| document::record_rejection(tx, &self.realm.key, id, now, error, &caller))
-                    .await?;
-                Err(error)
+                store.transact(&request, |tx| document::update_scopes(tx, &self.realm.key, id, &caller)).await?;
             }
-            result => result,
+            let need = match (need, if_unknown) {
+                (Ok(None), _) | (Ok(Some(FetchNeed::NewClient { .. })) | Err(_), IfUnknown::Ignore) => {
+                    return Ok(Ok(None));
+                }
+                (Ok(Some(FetchNeed::NewClient { .. })), IfUnknown::Reject) => return Ok(Err(DocumentError::NotStored)),
+                (Err(error), _) => return Ok(Err(error)),
+                (Ok(Some(need)), _) => need,
+            };
+            let is_within_grace = matches!(need, FetchNeed::Refresh { is_within_grace: true });
+            Ok(match self.load(id, &need, now).await? {
+                Err(error) if is_within_grace && error.is_transient() => Ok(None),
+                Err(error) if matches!(need, FetchNeed::Refresh { .. }) && !error.is_transient() => {
+                    let (store, request, caller) = (&self.services.store, self.context.store_request(), self.caller());
+                    store
+                        .transact(&request, |tx| {
+                            document::record_rejection(tx, &self.realm.key, id, now, error, &caller)
+                        })
+                        .await?;
+                    Err(error)
+                }
+                result => result,
+            })
         })
     }
 

@@ -4,6 +4,7 @@
 use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
+use raft_store_core::store::BoxFuture;
 use raft_store_core::{Freshness, Read as _, StoreError, StoredRecord};
 use serde_json::{Value, json};
 use woad_http::services::RandomError;
@@ -156,49 +157,51 @@ enum IfNoClient {
     Ignore,
 }
 
-async fn resolve_if_due(
-    services: &Services,
-    (context, realm): RealmContext<'_>,
-    id: &ClientId,
-    proof: Option<SignedProof<'_>>,
+fn resolve_if_due<'a>(
+    services: &'a Services,
+    (context, realm): RealmContext<'a>,
+    id: &'a ClientId,
+    proof: Option<SignedProof<'a>>,
     if_no_client: IfNoClient,
-) -> Result<bool, FederationRegistrationError> {
-    let request = context.store_request();
-    let status = services.store.view(&request, Freshness::Local, |view| load_chain_status(view, realm, id));
-    let attempts = || services.extension::<ResolutionAttempts>();
-    let (cause, purpose, attempt) = match status.await?.value {
-        ChainStatus::NoClient if if_no_client == IfNoClient::Register => {
-            (ResolutionCause::Automatic, RequestPurpose::NewClients, None)
-        }
-        ChainStatus::Invalid(cause) => match attempts().start_or_wait(&realm.key, id).await {
-            None => return Ok(true),
-            attempt => (cause, RequestPurpose::ClientKeys, attempt),
-        },
-        ChainStatus::Expiring(cause) => match attempts().start_early(&realm.key, id) {
-            None => return Ok(false),
-            attempt => (cause, RequestPurpose::ClientKeys, attempt),
-        },
-        // Anyone can send a wrong signature, so this must not use the connections that due chains need.
-        ChainStatus::InlineKeys(keys) if proof.is_some_and(|proof| !proof.is_signed_by(&keys)) => {
-            (ResolutionCause::NewKey, RequestPurpose::NewClients, None)
-        }
-        _ => return Ok(false),
-    };
-    if services.device_flow.admit(context, "trust chains").is_err() {
-        return Ok(false);
-    }
-    let resolution = async {
-        let resolved = resolve_member(services, (context, realm), id, purpose, &cause).await?;
-        if cause == ResolutionCause::NewKey && !proof.is_some_and(|proof| proof.matches(&resolved.metadata)) {
+) -> BoxFuture<'a, Result<bool, FederationRegistrationError>> {
+    Box::pin(async move {
+        let request = context.store_request();
+        let status = services.store.view(&request, Freshness::Local, |view| load_chain_status(view, realm, id));
+        let attempts = || services.extension::<ResolutionAttempts>();
+        let (cause, purpose, attempt) = match status.await?.value {
+            ChainStatus::NoClient if if_no_client == IfNoClient::Register => {
+                (ResolutionCause::Automatic, RequestPurpose::NewClients, None)
+            }
+            ChainStatus::Invalid(cause) => match attempts().start_or_wait(&realm.key, id).await {
+                None => return Ok(true),
+                attempt => (cause, RequestPurpose::ClientKeys, attempt),
+            },
+            ChainStatus::Expiring(cause) => match attempts().start_early(&realm.key, id) {
+                None => return Ok(false),
+                attempt => (cause, RequestPurpose::ClientKeys, attempt),
+            },
+            // Anyone can send a wrong signature, so this must not use the connections that due chains need.
+            ChainStatus::InlineKeys(keys) if proof.is_some_and(|proof| !proof.is_signed_by(&keys)) => {
+                (ResolutionCause::NewKey, RequestPurpose::NewClients, None)
+            }
+            _ => return Ok(false),
+        };
+        if services.device_flow.admit(context, "trust chains").is_err() {
             return Ok(false);
         }
-        store_member(services, (context, realm), id, &resolved, cause).await.map(|_| true)
-    };
-    let result = resolution.await;
-    if let Some(attempt) = attempt {
-        attempt.finish();
-    }
-    result
+        let resolution = async {
+            let resolved = resolve_member(services, (context, realm), id, purpose, &cause).await?;
+            if cause == ResolutionCause::NewKey && !proof.is_some_and(|proof| proof.matches(&resolved.metadata)) {
+                return Ok(false);
+            }
+            store_member(services, (context, realm), id, &resolved, cause).await.map(|_| true)
+        };
+        let result = resolution.await;
+        if let Some(attempt) = attempt {
+            attempt.finish();
+        }
+        result
+    })
 }
 
 async fn resolve_if_entity(
@@ -210,7 +213,7 @@ async fn resolve_if_entity(
 ) -> bool {
     let is_entity = !realm_context.1.row.federation_anchors.is_empty() && is_entity_id(client_id);
     let Some(Ok(id)) = is_entity.then(|| ClientId::parse(client_id)) else { return false };
-    Box::pin(resolve_if_due(services, realm_context, &id, proof, if_no_client)).await.unwrap_or_else(|error| {
+    resolve_if_due(services, realm_context, &id, proof, if_no_client).await.unwrap_or_else(|error| {
         tracing::info!(client_id, reason = %error, "a federation entity could not be registered");
         false
     })

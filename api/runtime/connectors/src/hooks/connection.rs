@@ -10,6 +10,7 @@ use futures::future::try_join_all;
 use http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
 use http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
 use parking_lot::Mutex;
+use raft_store_core::store::BoxFuture;
 use raft_store_core::{Revision, Timestamp};
 use serde::Deserialize;
 use time::OffsetDateTime;
@@ -169,19 +170,21 @@ fn build_headers(
 ///
 /// # Errors
 /// See [`HookCallError`].
-pub(super) async fn call_hook(
-    services: &Services,
-    endpoint: &HookEndpoint,
-    query: &HookQuery,
-    step: Option<ExternalStep<'_>>,
+pub(super) fn call_hook<'a>(
+    services: &'a Services,
+    endpoint: &'a HookEndpoint,
+    query: &'a HookQuery,
+    step: Option<ExternalStep<'a>>,
     now: Timestamp,
-) -> Result<HookVerdict, HookCallError> {
-    let verdict = request_verdict(services, endpoint, query, step, now);
-    if matches!(endpoint.credential, HookCredential::ClientCredentials { .. }) {
-        tokio::time::timeout(RequestPurpose::Hooks.timeout(), verdict).await.unwrap_or(Err(HookCallError::Timeout))
-    } else {
-        verdict.await
-    }
+) -> BoxFuture<'a, Result<HookVerdict, HookCallError>> {
+    Box::pin(async move {
+        let verdict = request_verdict(services, endpoint, query, step, now);
+        if matches!(endpoint.credential, HookCredential::ClientCredentials { .. }) {
+            tokio::time::timeout(RequestPurpose::Hooks.timeout(), verdict).await.unwrap_or(Err(HookCallError::Timeout))
+        } else {
+            verdict.await
+        }
+    })
 }
 
 async fn request_verdict(

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use raft_store_core::store::BoxFuture;
 use tokio::time::timeout;
 use woad_identity::text::fold;
 use woad_identity::users::user::SourceLink;
@@ -213,39 +214,43 @@ where
 }
 
 /// Looks up a user and, if a password is given, verifies it.
-pub(crate) async fn look_up_user(
+pub(crate) fn look_up_user(
     connector: &Arc<SourceConnector>,
     key: LookupKey,
     password: Option<Zeroizing<String>>,
     now_ms: u64,
-) -> Result<LookupOutcome, ConnectorError> {
-    let password = password.map(|password| Arc::new(Mutex::new(Some(password))));
-    let query = run_query(connector, move |connector, mut connection| {
-        let (key, password) = (key.clone(), password.clone());
-        async move {
-            let password = password.as_deref();
-            Ok((look_up_at_server(&connector, &mut connection, &key, password, now_ms).await?, connection))
-        }
-    });
-    query.await
+) -> BoxFuture<'_, Result<LookupOutcome, ConnectorError>> {
+    Box::pin(async move {
+        let password = password.map(|password| Arc::new(Mutex::new(Some(password))));
+        let query = run_query(connector, move |connector, mut connection| {
+            let (key, password) = (key.clone(), password.clone());
+            async move {
+                let password = password.as_deref();
+                Ok((look_up_at_server(&connector, &mut connection, &key, password, now_ms).await?, connection))
+            }
+        });
+        query.await
+    })
 }
 
 /// Returns the sign-in names of the first users that the directory lists.
-pub(crate) async fn list_first_logins(
+pub(crate) fn list_first_logins(
     connector: &Arc<SourceConnector>,
     limit: usize,
-) -> Result<Vec<String>, ConnectorError> {
-    let query = run_query(connector, move |connector, mut connection| async move {
-        let source = connector.source();
-        let attributes: Vec<String> = source.items(source_setting::LOGIN_ATTRIBUTES).map(str::to_owned).collect();
-        let (base, filter) = (source.text(source_setting::BASE), source.text(source_setting::FILTER));
-        let search = PagedSearch::new(&connector, base, filter, &attributes);
-        let (entries, _) = search.collect_at_least(&mut connection, limit).await?;
-        let logins = entries.iter().filter_map(|entry| attributes.iter().find_map(|name| entry.first(name)));
-        let logins: Vec<String> = logins.take(limit).map(str::to_owned).collect();
-        Ok((logins, connection))
-    });
-    query.await
+) -> BoxFuture<'_, Result<Vec<String>, ConnectorError>> {
+    Box::pin(async move {
+        let query = run_query(connector, move |connector, mut connection| async move {
+            let source = connector.source();
+            let attributes: Vec<String> = source.items(source_setting::LOGIN_ATTRIBUTES).map(str::to_owned).collect();
+            let (base, filter) = (source.text(source_setting::BASE), source.text(source_setting::FILTER));
+            let search = PagedSearch::new(&connector, base, filter, &attributes);
+            let (entries, _) = search.collect_at_least(&mut connection, limit).await?;
+            let logins = entries.iter().filter_map(|entry| attributes.iter().find_map(|name| entry.first(name)));
+            let logins: Vec<String> = logins.take(limit).map(str::to_owned).collect();
+            Ok((logins, connection))
+        });
+        query.await
+    })
 }
 
 /// Returns the paths with the uniqueness of their directory groups' names filled in.

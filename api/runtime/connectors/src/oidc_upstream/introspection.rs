@@ -35,7 +35,7 @@ pub struct TrustedProvider {
 /// When storage fails, or this node is sealed.
 pub fn find_trusted_provider(
     services: &Services,
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     token: &str,
 ) -> Result<Option<TrustedProvider>, AbortError> {

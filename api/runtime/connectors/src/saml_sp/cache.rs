@@ -32,7 +32,7 @@ impl SourceConnector {
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
-    pub fn load_sp_keys(&self, read: &impl Read) -> Result<Option<Arc<SamlKeyPairs>>, AbortError> {
+    pub fn load_sp_keys(&self, read: &dyn Read) -> Result<Option<Arc<SamlKeyPairs>>, AbortError> {
         let source = self.source();
         let revision = KeyRing::load_sp_revision(read, &source.realm, &source.id)?;
         let cached = self.saml.keys.lock().clone();
@@ -52,7 +52,7 @@ impl SourceConnector {
     /// When storage fails, or this node is sealed.
     pub fn render_sp_metadata(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
     ) -> Result<Option<String>, AbortError> {
         self.load_sp_keys(read)?.map(|keys| saml_sp::render_metadata(read, realm, &self.mapping, &keys)).transpose()

@@ -3,13 +3,15 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{AbortError, Freshness, Read, StoreResponse, StoredRecord, Timestamp, View};
 use woad_identity::Caller;
 use woad_identity::clients::client::Clients;
+use woad_identity::query_cache::{CachedResult, size};
 use woad_identity::realms::realm::{self, Realms};
 use woad_identity::tokens::keys::TokenVerificationError;
-use woad_identity::tokens::scope::ScopeList;
-use woad_identity::tokens::token::{self, InactiveTokenReason, VerifiedToken, WLCG_ANY_AUDIENCE};
+use woad_identity::tokens::scope::{Scope, ScopeList};
+use woad_identity::tokens::token::{self, InactiveTokenReason, OneOrMany, VerifiedToken, WLCG_ANY_AUDIENCE};
 use woad_identity::users::user::Users;
 
 use super::error::BearerError;
@@ -32,7 +34,7 @@ pub enum TokenLocation {
 }
 
 /// The audience that a token must have.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum AudienceRule {
     /// An accepted issuer of the realm, WLCG's wildcard audience, or no audience at all.
     Realm,
@@ -55,18 +57,33 @@ pub struct VerifiedBearer {
     /// The verified access token.
     pub token: Arc<VerifiedToken>,
     /// The client that the token was issued to.
-    pub client: StoredRecord<Clients>,
+    pub client: Arc<StoredRecord<Clients>>,
     /// The user that the token was issued for, or `None` for a token from the client credentials grant.
     pub user: Option<StoredRecord<Users>>,
     /// The token's effective scopes: those that its client still holds and that scope policies still grant to its user.
     pub scopes: ScopeList,
+    /// The SHA-256 hash of the token, which identifies it in caches.
+    pub digest: Box<[u8]>,
+}
+
+impl CachedResult for VerifiedBearer {
+    fn estimated_bytes(&self) -> usize {
+        let claims = &self.token.claims;
+        let audiences = claims.aud.iter().flat_map(OneOrMany::values);
+        let texts = [&claims.iss, &claims.sub, &claims.client_id, &claims.jti].into_iter().chain(&claims.scope);
+        size_of::<VerifiedToken>()
+            + size::of_strings(texts.chain(audiences).map(String::as_str).chain(self.scopes.iter().map(Scope::as_str)))
+            + size::of_object(&claims.other_claims)
+            + size::of_record(&self.client)
+            + self.user.as_ref().map_or(0, size::of_record)
+    }
 }
 
 impl VerifiedBearer {
     /// Verifies a token, and reads its client and its user.
     fn verify(
         services: &Services,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         text: &str,
         audience_rule: AudienceRule,
@@ -75,7 +92,8 @@ impl VerifiedBearer {
             Ok(token) => token,
             Err(error) => return Ok(Err(TokenRejectionReason::Invalid(error))),
         };
-        if audience_rule == AudienceRule::Realm && !has_realm_audience(&token, realm, read.now()) {
+        if audience_rule == AudienceRule::Realm && !has_realm_audience(&token, realm, realm.row.issuer_check_time(read))
+        {
             return Ok(Err(TokenRejectionReason::WrongAudience));
         }
         if audience_rule == AudienceRule::Realm && token.is_pairwise() {
@@ -86,7 +104,8 @@ impl VerifiedBearer {
             Err(inactive) => return Ok(Err(TokenRejectionReason::Inactive(inactive))),
         };
         let scopes = token::effective_scopes(read, realm, &live, &token)?;
-        Ok(Ok(Self { token: Arc::new(token), client: live.client, user: live.user, scopes }))
+        let digest = digest(&SHA256, text.as_bytes()).as_ref().into();
+        Ok(Ok(Self { token: Arc::new(token), client: Arc::new(live.client), user: live.user, scopes, digest }))
     }
 
     /// Returns the user that the token was issued for.
@@ -126,9 +145,9 @@ pub struct BearerCall {
     /// The request, with its body still unread unless it was searched for the token.
     pub incoming: IncomingRequest,
     /// The realm for the request's host. An operation reads it again in its own view.
-    pub realm: StoredRecord<Realms>,
+    pub realm: Arc<StoredRecord<Realms>>,
     /// The verified token, with its client and user.
-    pub bearer: VerifiedBearer,
+    pub bearer: Arc<VerifiedBearer>,
     /// The posted form, if it was searched for the token; otherwise empty.
     pub form: Form,
 }
@@ -173,7 +192,7 @@ impl BearerCall {
         (audience_rule, state_rule): (AudienceRule, StateRule),
         format: ErrorFormat,
     ) -> Result<(Self, Duration), Rejection> {
-        let realm = host::resolve_realm(services, &incoming.context, &incoming.parts).await;
+        let realm = host::resolve_shared_realm(services, &incoming.context, &incoming.parts).await;
         let realm = realm.map_err(|error| match error {
             RealmLookupError::Rejected(reject) => reject.respond(format).into(),
             RealmLookupError::Store(error) => reject_unavailable(error.into(), format),
@@ -187,10 +206,13 @@ impl BearerCall {
         let request = incoming.context.store_request();
         let accepts_staleness = state_rule == StateRule::ClientStaleness;
         let verify = |view: &View<'_>| -> Result<_, AbortError> {
-            let Some(realm) = realm::get(view, &realm.key)? else {
+            let Some(realm) = realm::get_cached(view, &services.query_cache, &realm.key)? else {
                 return Ok((Err(TokenRejectionReason::RealmNotFound), Duration::ZERO));
             };
-            let verified = VerifiedBearer::verify(services, view, &realm, text, audience_rule)?;
+            let verified = services.query_cache.get_or_run(view, (&realm.key, audience_rule, text), |view| {
+                view.depend_on(&realm)?;
+                VerifiedBearer::verify(services, view, &realm, text, audience_rule)
+            })?;
             let max_age = match &verified {
                 Ok(bearer) if accepts_staleness && bearer.token.revision <= Some(view.revision()) => {
                     services.staleness_hints.record(&bearer.client)

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use http::{Method, StatusCode};
 use schemars::generate::SchemaSettings;
-use schemars::{JsonSchema, SchemaGenerator};
+use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde_json::{Map, Value, json};
 
 use super::OperationResponse;
@@ -22,6 +22,14 @@ pub struct OperationSpec<'a> {
     pub query: &'a [&'a str],
     /// The media type of the request body and whether a body is required, or `None` if the operation takes no body.
     pub body: Option<(&'a str, bool)>,
+}
+
+/// The description of an [`OperationResponse`].
+struct ResponseSpec {
+    status: StatusCode,
+    can_be_empty: bool,
+    media_type: &'static str,
+    schema: fn(&mut SchemaGenerator) -> Option<Schema>,
 }
 
 /// An OpenAPI document under construction.
@@ -44,17 +52,33 @@ impl Default for OpenApiDocument {
 impl OpenApiDocument {
     /// Adds an operation with request body `B` and response `A`. Errors refer to `responses/Error`.
     pub fn add<B: JsonSchema, A: OperationResponse>(&mut self, spec: &OperationSpec<'_>) {
+        let response = ResponseSpec {
+            status: A::STATUS,
+            can_be_empty: A::CAN_BE_EMPTY,
+            media_type: A::MEDIA_TYPE,
+            schema: A::schema,
+        };
+        self.add_operation(spec, SchemaGenerator::subschema_for::<B>, &response);
+    }
+
+    /// Not generic, so that it is compiled once and not for each operation.
+    fn add_operation(
+        &mut self,
+        spec: &OperationSpec<'_>,
+        body_schema: fn(&mut SchemaGenerator) -> Schema,
+        success: &ResponseSpec,
+    ) {
         let parameter = |name: &str, location: &str| json!({ "name": name, "in": location, "required": location == "path", "schema": { "type": "string" } });
         let parts = spec.path.split('{').skip(1).filter_map(|rest| rest.split('}').next());
         let parameters = parts.map(|name| parameter(name, "path"));
         let parameters = parameters.chain(spec.query.iter().map(|name| parameter(name, "query")));
-        let mut response = json!({ "description": A::STATUS.canonical_reason() });
-        if let (Some(schema), Some(response)) = (A::schema(&mut self.schemas), response.as_object_mut()) {
-            response.insert("content".into(), json!({ A::MEDIA_TYPE: { "schema": schema } }));
+        let mut response = json!({ "description": success.status.canonical_reason() });
+        if let (Some(schema), Some(response)) = ((success.schema)(&mut self.schemas), response.as_object_mut()) {
+            response.insert("content".into(), json!({ success.media_type: { "schema": schema } }));
         }
         let mut responses =
-            json!({ A::STATUS.as_str(): response, "default": { "$ref": "#/components/responses/Error" } });
-        if let (true, Some(responses)) = (A::CAN_BE_EMPTY, responses.as_object_mut()) {
+            json!({ success.status.as_str(): response, "default": { "$ref": "#/components/responses/Error" } });
+        if let (true, Some(responses)) = (success.can_be_empty, responses.as_object_mut()) {
             let status = StatusCode::NO_CONTENT;
             responses.insert(status.as_str().into(), json!({ "description": status.canonical_reason() }));
         }
@@ -64,7 +88,7 @@ impl OpenApiDocument {
             "responses": responses,
         });
         if let (Some((media, required)), Some(operation)) = (spec.body, operation.as_object_mut()) {
-            let content = json!({ media: { "schema": self.schemas.subschema_for::<B>() } });
+            let content = json!({ media: { "schema": body_schema(&mut self.schemas) } });
             operation.insert("requestBody".into(), json!({ "required": required, "content": content }));
         }
         let method = spec.method.as_str().to_ascii_lowercase();

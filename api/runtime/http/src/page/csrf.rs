@@ -23,7 +23,7 @@ impl PageCall {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn has_valid_csrf(&self, read: &impl Read) -> Result<bool, AbortError> {
+    pub fn has_valid_csrf(&self, read: &dyn Read) -> Result<bool, AbortError> {
         self.csrf_binding().map_or(Ok(false), |browser| self.has_valid_csrf_for(read, &browser))
     }
 
@@ -38,7 +38,7 @@ impl PageCall {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn has_valid_csrf_for(&self, read: &impl Read, token: &TokenHash) -> Result<bool, AbortError> {
+    pub fn has_valid_csrf_for(&self, read: &dyn Read, token: &TokenHash) -> Result<bool, AbortError> {
         let Some(proof) = self.form.get(CSRF_FIELD) else { return Ok(false) };
         Ok(origin::may_be_same_origin(&self.parts.headers, &self.realm.row)
             && csrf::verify_token(read, &self.realm.key, token, proof)?)

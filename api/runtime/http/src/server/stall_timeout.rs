@@ -3,7 +3,7 @@
 use std::future::Future;
 use std::io;
 use std::pin::Pin;
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
@@ -24,7 +24,9 @@ pub(super) struct MinThroughput {
 pub(super) struct StallTimeoutStream<I> {
     io: I,
     min_throughput: MinThroughput,
+    /// Not reset on every read and write, which is slow. When it fires too early, it is set to `idle_deadline`.
     idle_timer: Pin<Box<Sleep>>,
+    idle_deadline: Instant,
     /// Set while the peer has not accepted all pending data.
     backlog: Option<WriteBacklog>,
 }
@@ -36,21 +38,23 @@ struct WriteBacklog {
 
 impl<I> StallTimeoutStream<I> {
     pub(super) fn new(io: I, min_throughput: MinThroughput) -> Self {
-        Self {
-            io,
-            min_throughput,
-            idle_timer: Box::pin(tokio::time::sleep(min_throughput.idle_timeout)),
-            backlog: None,
-        }
+        let idle_deadline = Instant::now() + min_throughput.idle_timeout;
+        let idle_timer = Box::pin(tokio::time::sleep_until(idle_deadline));
+        Self { io, min_throughput, idle_timer, idle_deadline, backlog: None }
     }
 
-    fn reset_idle_timer(&mut self) {
-        let deadline = Instant::now() + self.min_throughput.idle_timeout;
-        self.idle_timer.as_mut().reset(deadline);
+    fn record_activity(&mut self) {
+        self.idle_deadline = Instant::now() + self.min_throughput.idle_timeout;
     }
 
     fn poll_idle_timeout<T>(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<T>> {
-        self.idle_timer.as_mut().poll(cx).map(|()| Err(io::ErrorKind::TimedOut.into()))
+        loop {
+            ready!(self.idle_timer.as_mut().poll(cx));
+            if self.idle_timer.deadline() >= self.idle_deadline {
+                return Poll::Ready(Err(io::ErrorKind::TimedOut.into()));
+            }
+            self.idle_timer.as_mut().reset(self.idle_deadline);
+        }
     }
 
     /// Checks the result of writing `requested` bytes against the minimum throughput.
@@ -62,7 +66,7 @@ impl<I> StallTimeoutStream<I> {
     ) -> Poll<io::Result<usize>> {
         match polled {
             Poll::Ready(Ok(written)) => {
-                self.reset_idle_timer();
+                self.record_activity();
                 if written >= requested {
                     self.backlog = None;
                 } else if let Some(backlog) = &mut self.backlog {
@@ -91,7 +95,7 @@ impl<I: AsyncRead + Unpin> AsyncRead for StallTimeoutStream<I> {
     fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         match Pin::new(&mut self.io).poll_read(cx, buffer) {
             Poll::Ready(result) => {
-                self.reset_idle_timer();
+                self.record_activity();
                 Poll::Ready(result)
             }
             Poll::Pending => self.poll_idle_timeout(cx),
@@ -145,6 +149,18 @@ mod tests {
         theirs.write_all(b"x").await.unwrap();
         assert_eq!(ours.read_u8().await.unwrap(), b'x');
         assert_eq!(ours.read_u8().await.unwrap_err().kind(), io::ErrorKind::TimedOut);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn idle_time_counts_from_the_last_traffic() {
+        let (ours, mut theirs) = tokio::io::duplex(64);
+        let mut ours = StallTimeoutStream::new(ours, MinThroughput { idle_timeout: LONG, bytes: 1, window: LONG });
+        let start = Instant::now();
+        tokio::time::sleep(LONG / 2).await;
+        theirs.write_all(b"x").await.unwrap();
+        assert_eq!(ours.read_u8().await.unwrap(), b'x');
+        assert_eq!(ours.read_u8().await.unwrap_err().kind(), io::ErrorKind::TimedOut);
+        assert_eq!(start.elapsed().as_secs(), (LONG / 2 + LONG).as_secs());
     }
 
     /// Writes 10 000 bytes with a minimum of 500 bytes per 100 ms, to a reader that reads `bytes` every 10 ms.

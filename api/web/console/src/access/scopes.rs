@@ -85,7 +85,7 @@ pub(super) fn describe_flags(lang: Lang, scope: &NewRealmScope) -> Vec<String> {
 }
 
 /// Lists all scopes of the realm, including the built-in ones.
-pub(super) fn list_scopes(read: &impl Read, realm: &RealmId) -> Result<Vec<ScopeEntry>, AbortError> {
+pub(super) fn list_scopes(read: &dyn Read, realm: &RealmId) -> Result<Vec<ScopeEntry>, AbortError> {
     let custom = realm_scope::list(read, realm)?;
     let to_entry = |scope: KnownScope| {
         let is_match = |custom_scope: &&StoredRecord<RealmScopes>| {

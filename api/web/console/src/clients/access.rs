@@ -62,7 +62,7 @@ impl TabPage for AccessPage {
 }
 
 /// Builds the form's fields with the stored values.
-fn build_fields(lang: Lang, read: &impl Read, client: &StoredRecord<Clients>) -> Result<[FormInput; 4], AbortError> {
+fn build_fields(lang: Lang, read: &dyn Read, client: &StoredRecord<Clients>) -> Result<[FormInput; 4], AbortError> {
     let ((realm, id), row) = (&client.key, &client.row);
     let choices = [
         (ALL, "client-gate-all", "client-gate-all-hint"),

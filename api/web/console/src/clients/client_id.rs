@@ -80,7 +80,7 @@ pub(crate) fn to_slug(name: &str) -> String {
 }
 
 /// Derives an ID from a name. It skips the IDs of deleted clients, which other services may still trust.
-fn derive_id(request: &AuthenticatedRequest, read: &impl Read, name: &str) -> Result<Option<ClientId>, AbortError> {
+fn derive_id(request: &AuthenticatedRequest, read: &dyn Read, name: &str) -> Result<Option<ClientId>, AbortError> {
     let slug = to_slug(name);
     let numbered = (2..=MAX_SUFFIX).map(|number| format!("{slug}-{number}"));
     for id in std::iter::once(slug.clone()).chain(numbered).map_while(|text| ClientId::parse(&text).ok()) {

@@ -51,7 +51,7 @@ impl TabPage for CustomClaimPage {}
 
 fn load(
     request: &AuthenticatedRequest,
-    read: &impl Read,
+    read: &dyn Read,
     id: &ClientId,
     name: &str,
 ) -> Result<Option<ClaimDefinition>, AbortError> {

@@ -84,7 +84,7 @@ struct EditableClient {
 impl EditableClient {
     fn load(
         request: &AuthenticatedRequest,
-        read: &impl Read,
+        read: &dyn Read,
         client: &StoredRecord<Clients>,
         section: SettingsSection,
     ) -> Result<Self, AbortError> {

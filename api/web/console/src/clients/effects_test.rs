@@ -72,7 +72,7 @@ impl ClientProbe<'_> {
         self.fixture.read_as_system(|reader| reader.client(&self.id)).unwrap()
     }
 
-    fn live_session(&self, read: &impl Read) -> LiveSession {
+    fn live_session(&self, read: &dyn Read) -> LiveSession {
         session::validate(read, &vo(), &self.session).unwrap().unwrap()
     }
 

@@ -109,7 +109,7 @@ fn not_found_error(request: &AuthenticatedRequest) -> PageError {
 /// Loads a client for a caller who may read all clients. Returns `None` if no client has this ID.
 fn find_client(
     request: &AuthenticatedRequest,
-    read: &impl Read,
+    read: &dyn Read,
     id: &ClientId,
 ) -> Result<Option<StoredRecord<Clients>>, AbortError> {
     request.authorize_read(read, Permission::ReadClients)?.client(id)

@@ -63,7 +63,7 @@ fn parse_holder(text: &str) -> Option<RoleHolder> {
 /// deleted.
 fn holder_name(
     request: &AuthenticatedRequest,
-    view: &impl Read,
+    view: &dyn Read,
     holder: RoleHolder,
 ) -> Result<Option<String>, AbortError> {
     let reader = request.authorize_read(view, Permission::ReadGroups)?;
@@ -78,7 +78,7 @@ fn holder_name(
 /// Lists a group's managers, sorted by name.
 pub(super) fn list_managers(
     request: &AuthenticatedRequest,
-    view: &impl Read,
+    view: &dyn Read,
     group: GroupId,
 ) -> Result<Vec<GroupManagerView>, AbortError> {
     let reader = request.authorize_read(view, Permission::ReadGroup(group))?;

@@ -63,7 +63,7 @@ fn href(id: GroupId) -> String {
 }
 
 /// Returns the navigation entry for group pages: all groups, or "own groups" for a caller who sees only those.
-fn nav_entry(request: &AuthenticatedRequest, read: &impl Read) -> Result<MenuSection, AbortError> {
+fn nav_entry(request: &AuthenticatedRequest, read: &dyn Read) -> Result<MenuSection, AbortError> {
     Ok(if request.has_permission(read, Permission::ReadUsers)? { MenuSection::Groups } else { MenuSection::OwnGroups })
 }
 
@@ -109,7 +109,7 @@ struct AncestorLink {
 /// Loads a group's ancestors, starting at the root.
 fn load_ancestors(
     request: &AuthenticatedRequest,
-    read: &impl Read,
+    read: &dyn Read,
     parent: Option<GroupId>,
 ) -> Result<Vec<AncestorLink>, AbortError> {
     let reader = request.authorize_read(read, Permission::ReadGroups)?;

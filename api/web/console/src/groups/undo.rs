@@ -25,7 +25,7 @@ pub(crate) struct MembershipUndo(BTreeMap<(GroupId, PreviousPeriod), Vec<UserId>
 /// Loads a user's current memberships. The caller of an action may read them even if that action has just ended the
 /// caller's permission on the group.
 pub(crate) fn load_memberships(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: UserId,
     caller: &Caller,

@@ -74,7 +74,7 @@ fn path_client_id(request: &AuthenticatedRequest, path: &IdPath) -> Result<Clien
 /// Loads a client, provided that the caller may manage it.
 fn find_own_client(
     request: &AuthenticatedRequest,
-    read: &impl Read,
+    read: &dyn Read,
     id: &ClientId,
 ) -> Result<Result<StoredRecord<Clients>, RegistrationError>, AbortError> {
     registration::load_authorized(read, request.realm(), ManagementRequest { id, token: None }, &request.caller)

@@ -46,7 +46,7 @@ fn path_section(
 }
 
 /// Loads the stored realm.
-pub(super) fn load_realm(read: &impl Read, request: &AuthenticatedRequest) -> Result<StoredRecord<Realms>, AbortError> {
+pub(super) fn load_realm(read: &dyn Read, request: &AuthenticatedRequest) -> Result<StoredRecord<Realms>, AbortError> {
     realm::get(read, request.realm())?.ok_or_else(|| AbortError::corrupt("realm"))
 }
 

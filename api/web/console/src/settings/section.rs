@@ -264,7 +264,7 @@ impl SettingsSection {
     pub(super) fn build_inputs(
         &self,
         lang: Lang,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
     ) -> Result<Vec<FormInput>, AbortError> {
         match self.content {
@@ -280,7 +280,7 @@ impl SettingsSection {
     /// The inner error reports an invalid value.
     pub(super) fn build_patch(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         changes: &[SettingChange],
     ) -> Result<Result<RealmPatch, SettingFormError>, AbortError> {

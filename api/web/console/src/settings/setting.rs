@@ -146,7 +146,7 @@ pub(super) fn required_permission(
 /// Builds the inputs for these settings, with their stored values.
 pub(super) fn build_inputs(
     lang: Lang,
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     settings: &[RealmSetting],
 ) -> Result<Vec<FormInput>, AbortError> {
@@ -175,7 +175,7 @@ pub(super) fn build_inputs(
 /// # Errors
 /// The inner error names the field with an invalid value, and the message key.
 pub(super) fn build_patch(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     settings: &[RealmSetting],
     changes: &[SettingChange],

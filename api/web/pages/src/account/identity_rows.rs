@@ -38,7 +38,7 @@ pub(super) fn list_linked_accounts(lang: Lang, user: &User) -> Vec<IdentityRow> 
 
 pub(super) fn list_certificates(
     lang: Lang,
-    read: &impl Read,
+    read: &dyn Read,
     user: &StoredRecord<Users>,
 ) -> Result<Vec<IdentityRow>, AbortError> {
     let has_several = user.row.certificates.len() > 1;

@@ -27,7 +27,7 @@ const CERTIFICATES_PATH: &str = "/account/certificates";
 /// Returns the realm's online CA, if it has one and stores proxies.
 pub(super) fn find_connector(
     request: &AuthenticatedRequest,
-    read: &impl Read,
+    read: &dyn Read,
 ) -> Result<Option<Arc<SourceConnector>>, AbortError> {
     if request.page.call.realm.row.proxy_certificate_seconds == 0 {
         return Ok(None);

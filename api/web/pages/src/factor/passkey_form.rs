@@ -69,7 +69,7 @@ impl PasskeyOffer {
 }
 
 /// Returns whether users of this realm can have passkeys.
-pub(crate) fn is_available(page_request: &PageRequest, read: &impl Read) -> bool {
+pub(crate) fn is_available(page_request: &PageRequest, read: &dyn Read) -> bool {
     factor::is_available(read) && RelyingParty::from_realm(&page_request.call.realm.row).is_some()
 }
 

@@ -37,7 +37,7 @@ struct PasskeyOfferPage {
 /// a second factor adds one while signing in instead.
 pub(crate) fn find_target(
     page_request: &PageRequest,
-    read: &impl Read,
+    read: &dyn Read,
     link: &LiveLink,
     target: Option<&ReturnTarget>,
 ) -> Result<Option<ReturnTarget>, AbortError> {

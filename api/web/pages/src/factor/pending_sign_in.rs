@@ -90,7 +90,7 @@ pub(super) fn sign_in_expired() -> Response {
 }
 
 /// Reloads the realm from `read`, because its settings may have changed since the request arrived.
-pub(super) fn reload_realm(page_request: &PageRequest, read: &impl Read) -> Result<StoredRecord<Realms>, AbortError> {
+pub(super) fn reload_realm(page_request: &PageRequest, read: &dyn Read) -> Result<StoredRecord<Realms>, AbortError> {
     realm::get(read, &page_request.call.realm.key)?
         .ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))
 }

@@ -67,7 +67,7 @@ pub(super) async fn render_before_redirect(
 }
 
 /// Returns a value that differs for each set of the user's codes. It is part of a keyed hash, so it reveals no code.
-fn read_fingerprint(request: &AuthenticatedRequest, read: &impl Read) -> Result<String, AbortError> {
+fn read_fingerprint(request: &AuthenticatedRequest, read: &dyn Read) -> Result<String, AbortError> {
     let user = request.user_id();
     let hashes = request.authorize_read(read, Permission::ManageSessions(user))?.factors(user)?.recovery_codes;
     let prefix = hashes.first().and_then(|hash| hash.get(..8));

@@ -51,7 +51,7 @@ async fn create_continuation(page_request: &PageRequest, path: &str) -> Result<S
 /// is the entity ID of the session's SAML IdP, or empty.
 fn find_mfa_provider(
     page_request: &PageRequest,
-    read: &impl Read,
+    read: &dyn Read,
 ) -> Result<Option<(SourceConfig, String)>, AbortError> {
     let Some(session) = page_request.session(read)? else { return Ok(None) };
     let Some(upstream) = session.upstream().filter(|upstream| !upstream.mfa_requested) else { return Ok(None) };

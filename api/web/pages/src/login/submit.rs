@@ -23,7 +23,7 @@ use crate::{page, time_format};
 /// Returns whether the browser has a session of this user, and the request does not demand a new sign-in.
 fn is_signed_in(
     page_request: &PageRequest,
-    read: &impl Read,
+    read: &dyn Read,
     pending: &PendingAuthorization,
     username: &str,
 ) -> Result<bool, AbortError> {

@@ -19,7 +19,7 @@ const MIN_FILL_TIME_MS: u64 = 3_000;
 const MAX_AGE: Duration = woad_identity::authentication::csrf::MAX_FORM_AGE;
 
 /// Returns the signed time at which the form was first shown to this user.
-pub(crate) fn signed_start_time(page_request: &PageRequest, read: &impl Read) -> Result<String, AbortError> {
+pub(crate) fn signed_start_time(page_request: &PageRequest, read: &dyn Read) -> Result<String, AbortError> {
     let realm = &page_request.call.realm.key;
     match page_request.call.form.get(START_TIME_FIELD) {
         Some(text) if continuation::verify(read, realm, ContinuationKind::PublicForm, text, MAX_AGE)?.is_some() => {
@@ -30,7 +30,7 @@ pub(crate) fn signed_start_time(page_request: &PageRequest, read: &impl Read) ->
 }
 
 /// Returns whether the posted form appears to have been filled in by a bot.
-pub(crate) fn is_suspected_bot(page_request: &PageRequest, read: &impl Read) -> Result<bool, AbortError> {
+pub(crate) fn is_suspected_bot(page_request: &PageRequest, read: &dyn Read) -> Result<bool, AbortError> {
     let text = page_request.call.form.get(START_TIME_FIELD).unwrap_or_default();
     let verified =
         continuation::verify(read, &page_request.call.realm.key, ContinuationKind::PublicForm, text, MAX_AGE)?;

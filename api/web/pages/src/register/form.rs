@@ -39,7 +39,7 @@ pub(crate) struct RegistrationFormSpec {
 
 impl RegistrationFormSpec {
     /// Returns the configuration for public registration.
-    pub(crate) fn for_public(page_request: &PageRequest, read: &impl Read) -> Result<Self, AbortError> {
+    pub(crate) fn for_public(page_request: &PageRequest, read: &dyn Read) -> Result<Self, AbortError> {
         let realm = &page_request.call.realm;
         let fields = realm.row.profile_fields();
         Ok(Self { notes: fields.notes(), fields, groups: list_offered_groups(read, realm)? })
@@ -90,7 +90,7 @@ impl RegistrationForm {
     /// Builds the form, with the values that have already been entered.
     pub(crate) fn new(
         page_request: &PageRequest,
-        read: &impl Read,
+        read: &dyn Read,
         spec: &RegistrationFormSpec,
         prefill: &RegistrationPrefill,
         csrf: String,

@@ -32,7 +32,7 @@ pub(crate) struct ProviderChoice {
 /// Returns the provider account that this browser has authenticated, if its source lets users register.
 pub(crate) fn read_identity(
     page_request: &PageRequest,
-    read: &impl Read,
+    read: &dyn Read,
 ) -> Result<Option<UnlinkedIdentity>, AbortError> {
     Ok(provider::read_unlinked_identity(page_request, read)?.filter(|identity| identity.can_register))
 }
@@ -41,7 +41,7 @@ pub(crate) fn read_identity(
 /// which has since expired.
 pub(crate) fn read_submitted_account(
     page_request: &PageRequest,
-    read: &impl Read,
+    read: &dyn Read,
 ) -> Result<Result<Option<LinkedIdentity>, String>, AbortError> {
     Ok(match read_identity(page_request, read)? {
         None if page_request.call.form.has("with_provider") => Err(page_request.lang.text("provider-expired")),
@@ -64,7 +64,7 @@ pub(crate) fn handle_discard(page_request: &PageRequest) -> Option<Response> {
 
 impl ProviderChoice {
     /// Loads the choice for a visitor who continues to `continuation` after signing in at a provider.
-    pub(crate) fn load(page_request: &PageRequest, read: &impl Read, continuation: &str) -> Result<Self, AbortError> {
+    pub(crate) fn load(page_request: &PageRequest, read: &dyn Read, continuation: &str) -> Result<Self, AbortError> {
         let identity = read_identity(page_request, read)?;
         let mut buttons = if identity.is_some() {
             Vec::new()

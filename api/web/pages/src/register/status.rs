@@ -112,7 +112,7 @@ fn describe_status(
 /// Determines whether the visitor is signed in as the member that the applicant may be.
 fn check_member_session(
     page_request: &PageRequest,
-    read: &impl Read,
+    read: &dyn Read,
     member: UserId,
     row: &RegistrationRequest,
 ) -> Result<MemberSession, AbortError> {

@@ -40,7 +40,7 @@ impl LinkStatus {
         }
     }
 
-    fn load(read: &impl Read, stored: &StoredRecord<InvitationLinks>) -> Result<Self, AbortError> {
+    fn load(read: &dyn Read, stored: &StoredRecord<InvitationLinks>) -> Result<Self, AbortError> {
         if unchecked::is_pre_restore(read, Revision(stored.row.created_revision))? {
             return Ok(Self::Restored);
         }
@@ -74,7 +74,7 @@ pub struct ResolvedLink {
 }
 
 impl ResolvedLink {
-    fn load(read: &impl Read, link: StoredRecord<InvitationLinks>) -> Result<Self, AbortError> {
+    fn load(read: &dyn Read, link: StoredRecord<InvitationLinks>) -> Result<Self, AbortError> {
         let invitation = link.row.to_invitation();
         let inviter = invitation.inviter()?.map_or(Ok(None), |id| user::get(read, link.realm_id(), id))?;
         Ok(Self {
@@ -89,7 +89,7 @@ impl ResolvedLink {
 
 /// Returns the link with this ID, if it can be used.
 pub(in crate::invitation) fn get_active(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: InvitationId,
 ) -> Result<Option<StoredRecord<InvitationLinks>>, AbortError> {
@@ -101,7 +101,7 @@ pub(in crate::invitation) fn get_active(
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_by_token(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Result<Option<ResolvedLink>, AbortError> {
+pub fn find_by_token(read: &dyn Read, realm: &RealmId, token: &TokenHash) -> Result<Option<ResolvedLink>, AbortError> {
     let found = link::find_by_token(read, realm, token)?.map(|stored| ResolvedLink::load(read, stored)).transpose()?;
     Ok(found.filter(|resolved| resolved.status == LinkStatus::Active))
 }
@@ -111,7 +111,7 @@ pub fn find_by_token(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Re
 /// # Errors
 /// When storage fails.
 pub fn find(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: InvitationId,
     caller: &Caller,

@@ -23,11 +23,11 @@ impl ReadAccess<'_, View<'_>> {
     /// Lists at most `limit` users after `after`, ordered by ID.
     pub fn users(self, after: Option<UserId>, limit: usize) -> Result<Vec<StoredRecord<Users>>, AbortError> {
         let Some(filter) = self.source_filter else {
-            return Ok(self.filter_users(user::list(self.read, self.realm, after, limit)?).collect());
+            return Ok(self.filter_users(user::list(self.read.unguarded(), self.realm, after, limit)?).collect());
         };
         Ok(self
             .filter_users(user::managed_fields::list_by_source(
-                self.read,
+                self.read.unguarded(),
                 self.realm,
                 &filter.source_id()?,
                 after,
@@ -38,22 +38,22 @@ impl ReadAccess<'_, View<'_>> {
 
     /// Returns the users with this external ID, which a provisioning client assigned.
     pub fn users_by_external_id(self, id: &str) -> Result<Vec<StoredRecord<Users>>, AbortError> {
-        Ok(self.filter_users(user::find_by_external_id(self.read, self.realm, id)?).collect())
+        Ok(self.filter_users(user::find_by_external_id(self.read.unguarded(), self.realm, id)?).collect())
     }
 
     /// Lists at most `limit` groups after `after`, ordered by ID.
     pub fn groups(self, after: Option<GroupId>, limit: usize) -> Result<Vec<StoredRecord<Groups>>, AbortError> {
         match self.source_filter {
-            Some(filter) => filter.list_groups(self.read, self.realm, after, limit),
-            None => group::list(self.read, self.realm, after, limit),
+            Some(filter) => filter.list_groups(self.read.unguarded(), self.realm, after, limit),
+            None => group::list(self.read.unguarded(), self.realm, after, limit),
         }
     }
 
     /// Returns the groups with this external ID, which a provisioning client assigned.
     pub fn groups_by_external_id(self, id: &str) -> Result<Vec<StoredRecord<Groups>>, AbortError> {
-        let stored = group::find_by_external_id(self.read, self.realm, id)?;
+        let stored = group::find_by_external_id(self.read.unguarded(), self.realm, id)?;
         let Some(filter) = self.source_filter else { return Ok(stored) };
-        stored.into_iter().filter_map(|group| filter.filter_group(self.read, group).transpose()).collect()
+        stored.into_iter().filter_map(|group| filter.filter_group(self.read.unguarded(), group).transpose()).collect()
     }
 
     /// Lists at most `limit` memberships of a group after `after`, ordered by user ID, including those that have not
@@ -67,7 +67,7 @@ impl ReadAccess<'_, View<'_>> {
         let mut results = Vec::new();
         loop {
             let remaining = limit - results.len();
-            let page = group::list_members(self.read, self.realm, group, after, remaining)?;
+            let page = group::list_members(self.read.unguarded(), self.realm, group, after, remaining)?;
             let is_last = page.len() < remaining;
             after = page.last().map(RecordKey::user_id);
             results.extend(self.filter_visible(page, |membership| (membership.user_id(), group))?);
@@ -85,7 +85,7 @@ impl ReadAccess<'_, View<'_>> {
         limit: usize,
     ) -> Result<Vec<StoredRecord<HeldEndTimes>>, AbortError> {
         let after = after.map(|(user, group)| (self.realm.clone(), user, group));
-        restore::list_held_end_times(self.read, self.realm, selector, after.as_ref(), limit)
+        restore::list_held_end_times(self.read.unguarded(), self.realm, selector, after.as_ref(), limit)
     }
 
     /// Lists at most `limit` role end times that are on hold since a restore, after `after`, for all users or for one.
@@ -96,12 +96,12 @@ impl ReadAccess<'_, View<'_>> {
         limit: usize,
     ) -> Result<Vec<StoredRecord<HeldRoleEnds>>, AbortError> {
         let after = after.map(|(holder, role)| (self.realm.clone(), holder, role));
-        restore::list_held_role_ends(self.read, self.realm, selector, after.as_ref(), limit)
+        restore::list_held_role_ends(self.read.unguarded(), self.realm, selector, after.as_ref(), limit)
     }
 
     /// Returns the status of a date from [`held_end_times`](Self::held_end_times).
     pub fn held_end_time_status(self, held_date: &StoredRecord<HeldEndTimes>) -> Result<HeldEndTimeStatus, AbortError> {
-        restore::held_end_time_status(self.read, held_date)
+        restore::held_end_time_status(self.read.unguarded(), held_date)
     }
 
     /// Returns the status of a date from [`held_role_expiries`](Self::held_role_expiries).
@@ -109,7 +109,7 @@ impl ReadAccess<'_, View<'_>> {
         self,
         held_role_end: &StoredRecord<HeldRoleEnds>,
     ) -> Result<HeldEndTimeStatus, AbortError> {
-        restore::held_role_end_status(self.read, held_role_end)
+        restore::held_role_end_status(self.read.unguarded(), held_role_end)
     }
 
     /// Lists at most `limit` role assignments after `after`: temporary ones, those to a group, and those of roles
@@ -119,7 +119,7 @@ impl ReadAccess<'_, View<'_>> {
         after: Option<(RoleHolder, Role)>,
         limit: usize,
     ) -> Result<Vec<StoredRecord<RoleGrants>>, AbortError> {
-        admin_role::list(self.read, self.realm, after, limit)
+        admin_role::list(self.read.unguarded(), self.realm, after, limit)
     }
 
     /// Lists at most `limit` permanent group managers after `after`.
@@ -129,7 +129,7 @@ impl ReadAccess<'_, View<'_>> {
         limit: usize,
     ) -> Result<Vec<StoredRecord<GroupManagers>>, AbortError> {
         let after = after.map(|(group, user)| (self.realm.clone(), group, user));
-        self.read.scan::<GroupManagers>(self.realm, after.as_ref(), limit)
+        self.read.unguarded().scan::<GroupManagers>(self.realm, after.as_ref(), limit)
     }
 
     /// Returns the certificates with this subject, each with its holder. Different CAs may have issued the same subject
@@ -138,7 +138,7 @@ impl ReadAccess<'_, View<'_>> {
         self,
         subject: &DistinguishedName,
     ) -> Result<Vec<(UserId, CertificateIdentity)>, AbortError> {
-        user::find_by_subject(self.read, self.realm, subject)
+        user::find_by_subject(self.read.unguarded(), self.realm, subject)
     }
 
     /// Lists the currently active members of one of this realm's VOs, optionally only those in a group or with a role.
@@ -151,7 +151,7 @@ impl ReadAccess<'_, View<'_>> {
         limit: usize,
     ) -> Result<Result<VoMemberListing, MemberListError>, AbortError> {
         if vo.key.0 == *self.realm {
-            voms::list_members(self.read, vo, selector, after, limit)
+            voms::list_members(self.read.unguarded(), vo, selector, after, limit)
         } else {
             Ok(Err(MemberListError::NotPublished))
         }
@@ -159,12 +159,12 @@ impl ReadAccess<'_, View<'_>> {
 
     /// Lists the clients that a user has signed in to, with the day of the last sign-in, most recent first.
     pub fn used_clients(self, user: UserId) -> Result<Vec<(StoredRecord<Clients>, Timestamp)>, AbortError> {
-        client_use::list(self.read, self.realm, user)
+        client_use::list(self.read.unguarded(), self.realm, user)
     }
 
     /// Counts the users who have granted a client access to their data.
     pub fn count_client_users(self, client: &ClientId) -> Result<consent::ClientUserCount, AbortError> {
-        consent::count_users(self.read, self.realm, client)
+        consent::count_users(self.read.unguarded(), self.realm, client)
     }
 
     /// Lists at most `limit` of the organisation's own clients that have a home page, after `after`, ordered by name.
@@ -173,12 +173,12 @@ impl ReadAccess<'_, View<'_>> {
         after: Option<&ClientId>,
         limit: usize,
     ) -> Result<Vec<StoredRecord<Clients>>, AbortError> {
-        client::list_with_home_page(self.read, self.realm, after, limit)
+        client::list_with_home_page(self.read.unguarded(), self.realm, after, limit)
     }
 
     /// Lists at most `limit` clients after `after`, ordered by ID, and never more than [`client::MAX_PAGE`].
     pub fn clients(self, after: Option<&ClientId>, limit: usize) -> Result<Vec<StoredRecord<Clients>>, AbortError> {
-        client::list(self.read, self.realm, after, limit)
+        client::list(self.read.unguarded(), self.realm, after, limit)
     }
 
     /// Lists at most `limit` refresh families after `after`, ordered by grant, and never more than
@@ -188,14 +188,14 @@ impl ReadAccess<'_, View<'_>> {
         after: Option<GrantId>,
         limit: usize,
     ) -> Result<Vec<StoredRecord<RefreshFamilies>>, AbortError> {
-        refresh::list(self.read, self.realm, after, limit)
+        refresh::list(self.read.unguarded(), self.realm, after, limit)
     }
 
     /// Searches the realm's audit chain, newest first. Examines at most [`audit::MAX_SCANNED`] events.
     pub fn audit_events(self, search: &AuditFilter<'_>) -> Result<AuditSearchPage, AbortError> {
         let actor_user = search.actor.as_deref().map(|actor| self.user_by_name(actor)).transpose()?.flatten();
         audit::search_chain(
-            self.read,
+            self.read.unguarded(),
             &AuditChain::Realm(self.realm.to_string()),
             search,
             actor_user.map(|user| user.id()),

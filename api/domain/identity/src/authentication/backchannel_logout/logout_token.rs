@@ -22,7 +22,7 @@ const LIFETIME_SECONDS: u64 = 120;
 /// # Errors
 /// When storage fails, or this node is sealed.
 pub fn sign_logout_token(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &str,
     keys: &KeyCache,
     logout: &LogoutContent,

@@ -85,7 +85,7 @@ impl Index for LogoutsDue {
 }
 
 /// Returns a user's entries that have not expired.
-pub(crate) fn get(read: &impl Read, key: &(RealmId, UserId)) -> Result<Vec<SessionParticipant>, AbortError> {
+pub(crate) fn get(read: &dyn Read, key: &(RealmId, UserId)) -> Result<Vec<SessionParticipant>, AbortError> {
     if read.level() < SessionClients::SINCE {
         return Ok(Vec::new());
     }

@@ -14,7 +14,7 @@ use crate::tokens::token::pairwise;
 /// # Errors
 /// When storage fails, or this node is sealed.
 pub fn client_sid(
-    read: &impl Read,
+    read: &dyn Read,
     client: &StoredRecord<Clients>,
     user: UserId,
     sid: &str,

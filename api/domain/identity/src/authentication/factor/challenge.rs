@@ -50,7 +50,7 @@ fn browser_id(browser: &TokenHash) -> TokenHash {
 /// # Errors
 /// When storage fails, or this node is sealed.
 pub fn issue_challenge(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     browser: &TokenHash,
     random: &[u8; 16],

@@ -29,7 +29,7 @@ impl Index for FactorsByCredential {
 
 /// Returns whether any user has this credential ID; always `false` until the index is filled. Sign-in finds the user by
 /// the user handle, so a duplicate gives no access to another account.
-pub(super) fn is_registered(read: &impl Read, realm: &RealmId, credential: &[u8]) -> Result<bool, AbortError> {
+pub(super) fn is_registered(read: &dyn Read, realm: &RealmId, credential: &[u8]) -> Result<bool, AbortError> {
     match read.unguarded().scan_index::<FactorsByCredential>(&index_key(realm, credential)) {
         Err(abort) if abort.is_backfilling() || abort.needs_level().is_some() => Ok(false),
         found => Ok(found?.iter().flat_map(|factors| &factors.row.passkeys).any(|passkey| passkey.id == credential)),

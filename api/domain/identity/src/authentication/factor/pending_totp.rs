@@ -51,12 +51,12 @@ impl Table for PendingAuthenticatorApps {
 
 /// Returns the secret that awaits its first code.
 pub(crate) fn load_pending_secret(
-    read: &impl Read,
+    read: &dyn Read,
     key: &<PendingAuthenticatorApps as Table>::Key,
 ) -> Result<Option<TotpSecret>, AbortError> {
     let Some(stored) = read.get::<PendingAuthenticatorApps>(key)? else { return Ok(None) };
     Ok(Some(TotpSecret(Zeroizing::new(
-        read.open::<PendingAuthenticatorApps>(key, &SealedValue(stored.row.sealed_secret))?.to_vec(),
+        read.unseal::<PendingAuthenticatorApps>(key, &SealedValue(stored.row.sealed_secret))?.to_vec(),
     ))))
 }
 

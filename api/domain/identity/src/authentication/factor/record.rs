@@ -131,12 +131,12 @@ impl Table for SecondFactors {
 /// Returns whether users can have second factors. They cannot before the upgrade is finalised, since nodes of release
 /// 0.2 would not ask for them.
 #[must_use]
-pub fn is_available(read: &impl Read) -> bool {
+pub fn is_available(read: &dyn Read) -> bool {
     read.level() >= SecondFactors::SINCE
 }
 
 /// Returns a user's factors, or an empty record if they have none.
-pub(crate) fn get(read: &impl Read, realm: &RealmId, user: UserId) -> Result<UserFactors, AbortError> {
+pub(crate) fn get(read: &dyn Read, realm: &RealmId, user: UserId) -> Result<UserFactors, AbortError> {
     if !is_available(read) {
         return Ok(UserFactors::default());
     }

@@ -45,14 +45,14 @@ impl RecoveryCodes {
     }
 
     /// Returns the hashes of the codes, as they are stored.
-    pub(super) fn hashes(&self, read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<Vec<u8>>, AbortError> {
+    pub(super) fn hashes(&self, read: &dyn Read, realm: &RealmId, user: UserId) -> Result<Vec<Vec<u8>>, AbortError> {
         self.0.iter().map(|code| hash_code(read, realm, user, code)).collect()
     }
 }
 
 /// Returns the stored form of a code that is in lower case and has no hyphens. The HMAC key is sealed, so a copy of the
 /// data cannot be used to test guesses.
-pub(super) fn hash_code(read: &impl Read, realm: &RealmId, user: UserId, code: &str) -> Result<Vec<u8>, AbortError> {
+pub(super) fn hash_code(read: &dyn Read, realm: &RealmId, user: UserId, code: &str) -> Result<Vec<u8>, AbortError> {
     let to_canonical = |c| match c {
         'o' => '0',
         'i' | 'l' => '1',

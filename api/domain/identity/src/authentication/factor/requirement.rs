@@ -16,7 +16,7 @@ use crate::users::user::{self, Users};
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_required(read: &impl Read, realm: &Realm, account: &StoredRecord<Users>) -> Result<bool, AbortError> {
+pub fn is_required(read: &dyn Read, realm: &Realm, account: &StoredRecord<Users>) -> Result<bool, AbortError> {
     let (id, user_id) = &account.key;
     let load_roles = || access::user_privileges(read, account);
     let is_admin_role =
@@ -50,7 +50,7 @@ pub fn first_factor_needs_email(realm: &Realm, account: &StoredRecord<Users>) ->
 
 /// Returns whether these settings would require a factor of every administrator while none of them has one. Adding a
 /// factor may need an email, and no administrator would be left to fix the settings if it does not arrive.
-pub(crate) fn locks_out_administrators(read: &impl Read, id: &RealmId, realm: &Realm) -> Result<bool, AbortError> {
+pub(crate) fn locks_out_administrators(read: &dyn Read, id: &RealmId, realm: &Realm) -> Result<bool, AbortError> {
     let administrators = user::active_administrators(read, id)?;
     for administrator in &administrators {
         if !is_required(read, realm, administrator)? || !get(read, id, administrator.id())?.is_empty() {

@@ -75,7 +75,7 @@ struct FactorOwner<'a> {
 }
 
 impl<'a> FactorOwner<'a> {
-    fn load(read: &impl Read, realm: &'a StoredRecord<Realms>, caller: &'a Caller) -> Result<Self, AbortError> {
+    fn load(read: &dyn Read, realm: &'a StoredRecord<Realms>, caller: &'a Caller) -> Result<Self, AbortError> {
         let id = caller
             .user_id()
             .ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a user's session or token")))?;
@@ -101,7 +101,7 @@ impl<'a> FactorOwner<'a> {
     /// because nothing shows that the caller holds an existing one.
     fn check_can_add_app(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
     ) -> Result<Option<ChangeFactorError>, AbortError> {
         let subject = UserAuthentication::with_password(self.user.key.1, false);
@@ -124,7 +124,7 @@ impl<'a> FactorOwner<'a> {
     }
 
     /// Returns whether the user has no way to begin a sign-in other than a passkey.
-    fn depends_on_passkeys(&self, read: &impl Read) -> Result<bool, AbortError> {
+    fn depends_on_passkeys(&self, read: &dyn Read) -> Result<bool, AbortError> {
         let row = &self.user.row;
         Ok(row.managed.is_none()
             && row.linked.is_empty()
@@ -135,7 +135,7 @@ impl<'a> FactorOwner<'a> {
     /// Returns the user's factors without the selected one, and that factor's kind for the audit log.
     fn factors_without(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         selector: &FactorSelector,
     ) -> Result<Result<(UserFactors, &'static str), ChangeFactorError>, AbortError> {

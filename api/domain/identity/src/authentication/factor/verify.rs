@@ -118,7 +118,7 @@ fn verify_totp_code(
     if app.failures >= MAX_FAILURES {
         return Ok(Err(VerifyFactorError::AppBlocked));
     }
-    let seed = tx.open::<SecondFactors>(&(realm.clone(), user), &SealedValue(app.sealed_secret.clone()))?;
+    let seed = tx.unseal::<SecondFactors>(&(realm.clone(), user), &SealedValue(app.sealed_secret.clone()))?;
     Ok(match TotpSecret(Zeroizing::new(seed.to_vec())).find_step(code, tx.now()) {
         Some(step) if step > app.last_step => {
             app.last_step = step;
@@ -207,7 +207,7 @@ pub(crate) fn verify_passkey(
 /// Returns the user whose passkey signed an assertion. The challenge is not checked, so this does not authenticate the
 /// user.
 pub(crate) fn find_signer(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     assertion: &Assertion,
 ) -> Result<Option<UserId>, AbortError> {

@@ -87,11 +87,11 @@ enum HookDecision {
 
 /// Decrypts a secret. The result is empty if there is none.
 pub(super) fn unseal(
-    read: &impl Read,
+    read: &dyn Read,
     key: &(RealmId, String),
     sealed: &[u8],
 ) -> Result<Zeroizing<Vec<u8>>, AbortError> {
-    if sealed.is_empty() { Ok(Zeroizing::default()) } else { read.open::<Hooks>(key, &SealedValue(sealed.to_vec())) }
+    if sealed.is_empty() { Ok(Zeroizing::default()) } else { read.unseal::<Hooks>(key, &SealedValue(sealed.to_vec())) }
 }
 
 fn invalid(reason: impl AsRef<str>) -> InvalidHookResponseError {
@@ -100,7 +100,7 @@ fn invalid(reason: impl AsRef<str>) -> InvalidHookResponseError {
 
 impl HookEndpoint {
     fn load(
-        read: &impl Read,
+        read: &dyn Read,
         StoredRecord { key, row: hook, revision, .. }: StoredRecord<Hooks>,
     ) -> Result<Self, AbortError> {
         let secret = unseal(read, &key, &hook.secret)?;
@@ -246,7 +246,7 @@ impl HookEndpoint {
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn load_endpoints(read: &impl Read, query: &HookQuery) -> Result<Vec<HookEndpoint>, AbortError> {
+pub fn load_endpoints(read: &dyn Read, query: &HookQuery) -> Result<Vec<HookEndpoint>, AbortError> {
     let stored = query.hooks.iter().filter_map(|name| record::get(read, &query.realm, name).transpose());
     stored.map(|hook| HookEndpoint::load(read, hook?)).collect()
 }
@@ -257,7 +257,7 @@ pub fn load_endpoints(read: &impl Read, query: &HookQuery) -> Result<Vec<HookEnd
 /// # Errors
 /// Inner error: the hook or the user does not exist.
 pub fn prepare_test(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     name: &str,
     user: UserId,

@@ -112,7 +112,7 @@ fn store(tx: &mut Tx<'_>, realm: &RealmId, name: &str, hook: Option<Hook>) -> Re
 }
 
 fn check_references(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     hook: &Hook,
     old: Option<&Hook>,
@@ -243,7 +243,7 @@ pub(crate) fn remove_client(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId) -> 
 }
 
 /// Lists the names of the hooks that list a client.
-pub(crate) fn list_for_client(read: &impl Read, realm: &RealmId, id: &str) -> Result<Vec<String>, AbortError> {
+pub(crate) fn list_for_client(read: &dyn Read, realm: &RealmId, id: &str) -> Result<Vec<String>, AbortError> {
     let hooks = record::load_all(read, realm)?.into_iter();
     Ok(hooks.filter(|hook| hook.row.clients.iter().any(|listed| listed == id)).map(|hook| hook.key.1).collect())
 }
@@ -252,7 +252,7 @@ pub(crate) fn list_for_client(read: &impl Read, realm: &RealmId, id: &str) -> Re
 ///
 /// # Errors
 /// When the caller may not read the realm, or storage fails.
-pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<BTreeMap<String, HookSettings>, AbortError> {
+pub fn list(read: &dyn Read, realm: &RealmId, caller: &Caller) -> Result<BTreeMap<String, HookSettings>, AbortError> {
     access::authorize_read(read, realm, caller, Permission::ReadRealm)?;
     let shows_urls = access::check_permissions(read, realm, caller, &[Permission::Administer])? == [true];
     let mut hooks = BTreeMap::new();
@@ -272,7 +272,7 @@ pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<BTreeM
 /// # Errors
 /// When the caller may not read the realm, or storage fails.
 pub fn list_for_token(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     target: RuleTarget<'_>,
     has_user: bool,
@@ -292,7 +292,7 @@ pub fn list_for_token(
 /// # Errors
 /// When the caller may not read the realm, or storage fails.
 pub fn find_secret_time_ms(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     name: &str,
     caller: &Caller,

@@ -21,7 +21,7 @@ type QueryResult = Result<Option<Box<HookQuery>>, AbortError>;
 impl HookQuery {
     /// Starts a query for the enabled hooks of a point that `applies` selects by their answer key, if there are any.
     fn new(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         point: HookPoint,
         subject: String,
@@ -45,7 +45,7 @@ impl HookQuery {
 
     pub(super) fn add_user(
         &mut self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         subject: UserAuthentication<'_>,
     ) -> Result<(), AbortError> {
@@ -74,7 +74,7 @@ impl HookQuery {
 /// # Errors
 /// When storage fails.
 pub fn find_for_registration(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     subject: &str,
     answers: &HookAnswers,
@@ -98,7 +98,7 @@ pub fn find_for_registration(
 /// # Errors
 /// When storage fails.
 pub fn find_for_sign_in(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     subject: UserAuthentication<'_>,
     method: AccessMethod,
@@ -135,7 +135,7 @@ pub struct TokenRequestFacts<'a> {
 
 /// Finds the hooks of a client and of its audiences that have not answered.
 pub(crate) fn find_for_token(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     request: &TokenRequestFacts<'_>,
     answers: &HookAnswers,
@@ -172,7 +172,7 @@ pub(crate) fn find_for_token(
 /// # Errors
 /// When storage fails.
 pub fn find_for_code(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     code: &str,
     grant_type: &str,

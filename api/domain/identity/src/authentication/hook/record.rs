@@ -115,11 +115,11 @@ impl RecordSet for HooksOfRealm {
 }
 
 /// Loads a realm's hooks, ordered by name.
-pub(super) fn load_all(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<Hooks>>, AbortError> {
+pub(super) fn load_all(read: &dyn Read, realm: &RealmId) -> Result<Vec<StoredRecord<Hooks>>, AbortError> {
     if read.level() < Hooks::SINCE { Ok(Vec::new()) } else { read.all::<HooksOfRealm>(realm) }
 }
 
-pub(super) fn get(read: &impl Read, realm: &RealmId, name: &str) -> Result<Option<StoredRecord<Hooks>>, AbortError> {
+pub(super) fn get(read: &dyn Read, realm: &RealmId, name: &str) -> Result<Option<StoredRecord<Hooks>>, AbortError> {
     if read.level() < Hooks::SINCE { Ok(None) } else { read.get::<Hooks>(&(realm.clone(), name.to_owned())) }
 }
 

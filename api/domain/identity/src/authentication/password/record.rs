@@ -45,13 +45,13 @@ impl Table for Passwords {
 /// # Errors
 /// When storage fails or the node is sealed.
 pub(crate) fn load_hash(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: UserId,
 ) -> Result<Option<(PasswordHash, Revision)>, AbortError> {
     let key = (realm.clone(), user);
     let Some(StoredRecord { row, revision, .. }) = read.get::<Passwords>(&key)? else { return Ok(None) };
-    let plaintext = read.open::<Passwords>(&key, &SealedValue(row.hash))?;
+    let plaintext = read.unseal::<Passwords>(&key, &SealedValue(row.hash))?;
     let text = std::str::from_utf8(&plaintext).map_err(|_| AbortError::corrupt("password"))?;
     let hash = PasswordHash::parse(text).map_err(|_| AbortError::corrupt("password"))?;
     Ok(Some((hash, revision)))
@@ -61,7 +61,7 @@ pub(crate) fn load_hash(
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn is_temporary(read: &impl Read, realm: &RealmId, user: UserId) -> Result<bool, AbortError> {
+pub(crate) fn is_temporary(read: &dyn Read, realm: &RealmId, user: UserId) -> Result<bool, AbortError> {
     Ok(read.get::<Passwords>(&(realm.clone(), user))?.is_some_and(|stored| stored.row.temporary))
 }
 
@@ -69,11 +69,7 @@ pub(crate) fn is_temporary(read: &impl Read, realm: &RealmId, user: UserId) -> R
 ///
 /// # Errors
 /// When storage fails or the node is sealed.
-pub fn load_temporary_hash(
-    read: &impl Read,
-    realm: &RealmId,
-    user: UserId,
-) -> Result<Option<PasswordHash>, AbortError> {
+pub fn load_temporary_hash(read: &dyn Read, realm: &RealmId, user: UserId) -> Result<Option<PasswordHash>, AbortError> {
     let hash = if is_temporary(read, realm, user)? { load_hash(read, realm, user)? } else { None };
     Ok(hash.map(|(hash, _)| hash))
 }

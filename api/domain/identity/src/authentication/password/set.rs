@@ -57,7 +57,7 @@ impl ClassifiedError for RemovePasswordError {
 }
 
 /// Checks that the user exists and may have a password.
-fn check_user(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Result<(), SetPasswordError>, AbortError> {
+fn check_user(read: &dyn Read, realm: &RealmId, user: UserId) -> Result<Result<(), SetPasswordError>, AbortError> {
     let Some(user) = user::get(read, realm, user)? else { return Ok(Err(SetPasswordError::UserNotFound)) };
     Ok(if find_forbidding_source(read, &user)?.is_some() { Err(LocalPasswordError.into()) } else { Ok(()) })
 }

@@ -26,7 +26,7 @@ impl ClassifiedError for LocalPasswordError {
 /// # Errors
 /// When storage fails.
 pub fn find_forbidding_source(
-    read: &impl Read,
+    read: &dyn Read,
     user: &StoredRecord<Users>,
 ) -> Result<Option<StoredRecord<IdentitySources>>, AbortError> {
     if Mutant::PasswordBypassesProvider.is_active() {

@@ -36,7 +36,7 @@ impl LiveLink {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn sets_first_credential(&self, read: &impl Read) -> Result<bool, AbortError> {
+    pub fn sets_first_credential(&self, read: &dyn Read) -> Result<bool, AbortError> {
         let (realm, user) = &self.user.key;
         Ok(read.get::<password::Passwords>(&self.user.key)?.is_none() && factor::get(read, realm, *user)?.is_empty())
     }
@@ -47,7 +47,7 @@ impl LiveLink {
 /// # Errors
 /// Inner error: [`InvalidLinkError`]. Outer error: when storage fails.
 pub fn validate(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     hash: &TokenHash,
 ) -> Result<Result<LiveLink, InvalidLinkError>, AbortError> {

@@ -54,7 +54,7 @@ pub enum AddFactorStepError {
 /// # Errors
 /// When storage fails.
 pub fn needs_email_confirmation(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     pending: &LivePendingSignIn,
 ) -> Result<bool, AbortError> {
@@ -71,7 +71,7 @@ pub fn needs_email_confirmation(
 
 /// Returns the sign-in with this token, if it may add a factor now.
 fn find_ready_to_add(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     token: &TokenHash,
 ) -> Result<Option<LivePendingSignIn>, AbortError> {
@@ -93,7 +93,7 @@ fn find_ready_to_add(
 /// # Errors
 /// When storage fails, or this node is sealed.
 pub fn create_email_secret(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     token: &TokenHash,
     address: &str,

@@ -16,7 +16,7 @@ pub(super) fn to_method(subject: UserAuthentication<'_>) -> Result<AccessMethod,
 
 /// Returns the action that the realm's rules require.
 fn find_rule_action(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     subject: UserAuthentication<'_>,
 ) -> Result<Option<AccessBlocker>, AbortError> {
@@ -37,7 +37,7 @@ fn find_rule_action(
 /// nothing. Only a denial that a second factor could lift waits for them.
 pub(crate) fn or_admission_step(
     earlier: Option<AccessBlocker>,
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     subject: UserAuthentication<'_>,
     passed_hooks: &[String],

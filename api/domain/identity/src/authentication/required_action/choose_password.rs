@@ -27,7 +27,7 @@ pub struct ChosenPassword {
 /// # Errors
 /// When storage fails, or this node is sealed.
 pub fn load_temporary_password(
-    read: &impl Read,
+    read: &dyn Read,
     pending: &LivePendingSignIn,
 ) -> Result<Option<(PasswordHash, Revision)>, AbortError> {
     match pending.required_action {

@@ -26,7 +26,7 @@ pub enum CompleteProfileError {
 ///
 /// # Errors
 /// When storage fails.
-pub fn missing_fields(read: &impl Read, pending: &LivePendingSignIn) -> Result<Vec<ProfileField>, AbortError> {
+pub fn missing_fields(read: &dyn Read, pending: &LivePendingSignIn) -> Result<Vec<ProfileField>, AbortError> {
     if pending.required_action != Some(AccessBlocker::ProfileIncomplete) {
         return Ok(Vec::new());
     }

@@ -33,7 +33,7 @@ impl LivePendingSignIn {
     /// When storage fails.
     pub fn find_admission_step(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
     ) -> Result<AdmissionStep, AbortError> {
         let amr = self.record.methods()?;

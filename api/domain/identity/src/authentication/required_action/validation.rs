@@ -38,7 +38,7 @@ impl LivePendingSignIn {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn factors(&self, read: &impl Read) -> Result<UserFactors, AbortError> {
+    pub fn factors(&self, read: &dyn Read) -> Result<UserFactors, AbortError> {
         factor::get(read, self.user.realm_id(), self.user.id())
     }
 }
@@ -49,7 +49,7 @@ impl LivePendingSignIn {
 /// # Errors
 /// Inner error: [`InvalidPendingSignInError`]. Outer error: when storage fails.
 pub fn validate(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     token: &TokenHash,
 ) -> Result<Result<LivePendingSignIn, InvalidPendingSignInError>, AbortError> {

@@ -46,7 +46,7 @@ impl fmt::Display for SessionId {
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn list(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<StoredRecord<Sessions>>, AbortError> {
+pub(crate) fn list(read: &dyn Read, realm: &RealmId, user: UserId) -> Result<Vec<StoredRecord<Sessions>>, AbortError> {
     let realm_not_before = read.marker::<RealmNotBefore>(realm)?;
     let not_before = read.marker::<UserNotBefore>(&(realm.clone(), user))?.max(realm_not_before);
     let mut valid = Vec::new();
@@ -63,7 +63,7 @@ pub(crate) fn list(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Ve
 
 /// Lists all session records of a user, including those that are no longer valid, most recently used first.
 pub(super) fn list_records(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: UserId,
 ) -> Result<Vec<StoredRecord<Sessions>>, AbortError> {

@@ -1,6 +1,6 @@
 //! Terminates sessions.
 
-use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
+use raft_store_core::{AbortError, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
 use super::list::{SessionId, list, list_records};

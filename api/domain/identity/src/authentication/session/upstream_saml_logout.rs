@@ -2,7 +2,7 @@
 //! `SessionIndex`.
 
 use aws_lc_rs::digest::{SHA256, digest};
-use raft_store_core::{AbortError, ClusterLevel, EvaluatedTx, Read, Table, TableId, Timestamp, Tx};
+use raft_store_core::{AbortError, ClusterLevel, EvaluatedTx, Table, TableId, Timestamp, Tx};
 
 use super::list::list_records;
 use super::record::{SamlIdpSession, Session, Sessions};

@@ -20,7 +20,7 @@ use crate::{TxResult, fail};
 #[error("this user's pages cannot be viewed")]
 pub struct UserViewError;
 
-fn load_session(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Option<LiveSession>, AbortError> {
+fn load_session(read: &dyn Read, realm: &RealmId, caller: &Caller) -> Result<Option<LiveSession>, AbortError> {
     Ok(caller.session_hash().map(|hash| validation::validate(read, realm, hash)).transpose()?.and_then(Result::ok))
 }
 
@@ -119,7 +119,7 @@ pub fn stop(tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> TxResult<UserI
 ///
 /// # Errors
 /// When storage fails.
-pub fn resolve(read: &impl Read, session: &LiveSession) -> Result<Option<LiveSession>, AbortError> {
+pub fn resolve(read: &dyn Read, session: &LiveSession) -> Result<Option<LiveSession>, AbortError> {
     let realm = &session.user().key.0;
     let Some(view) = session.record().user_view.as_ref().filter(|view| read.now().0 < view.expires_ms) else {
         return Ok(None);

@@ -170,7 +170,7 @@ impl LiveSession {
 /// # Errors
 /// Inner error: see [`InvalidSessionError`]. Outer error: when storage fails.
 pub fn validate(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     hash: &TokenHash,
 ) -> Result<Result<LiveSession, InvalidSessionError>, AbortError> {
@@ -186,7 +186,7 @@ pub fn validate(
 /// Validates the user's session with this `sid`, even if a new sign-in has replaced its token. `last_hash` must be a
 /// hash that this session has had; it saves a search while it is current.
 pub(crate) fn validate_by_sid(
-    read: &impl Read,
+    read: &dyn Read,
     (realm, user): &(RealmId, UserId),
     sid: &str,
     last_hash: Option<&TokenHash>,
@@ -208,7 +208,7 @@ pub(crate) fn validate_by_sid(
 /// # Errors
 /// See [`validate`].
 pub fn validate_ignoring_blockers(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     hash: &TokenHash,
 ) -> Result<Result<LiveSession, InvalidSessionError>, AbortError> {

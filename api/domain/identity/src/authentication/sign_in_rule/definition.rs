@@ -106,7 +106,7 @@ impl ClassifiedError for SignInRuleError {
 }
 
 impl RuleDefinition {
-    pub(super) fn from_stored(read: &impl Read, realm: &RealmId, rule: &StoredRule) -> Result<Self, AbortError> {
+    pub(super) fn from_stored(read: &dyn Read, realm: &RealmId, rule: &StoredRule) -> Result<Self, AbortError> {
         Ok(Self {
             name: rule.name.clone(),
             condition: custom_claim::unbind(read, realm, &rule.condition)?,
@@ -148,7 +148,7 @@ impl RuleDefinition {
 /// Checks and binds a list. A condition of the `stored` list stays valid even if an identity source has deleted one of
 /// its groups.
 pub(super) fn to_stored(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     client: Option<&ClientId>,
     definitions: &[RuleDefinition],

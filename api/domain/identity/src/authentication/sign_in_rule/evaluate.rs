@@ -32,7 +32,7 @@ pub struct RuleTarget<'a> {
 pub(super) type OwnedList = (Option<ClientId>, Vec<StoredRule>);
 
 fn load_lists(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     target: Option<RuleTarget<'_>>,
 ) -> Result<Vec<OwnedList>, AbortError> {
@@ -59,7 +59,7 @@ pub(super) fn reads_login(rule: &StoredRule) -> bool {
 
 /// Returns the decision of each list that has one.
 pub(super) fn evaluate_lists(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     subject: UserAuthentication<'_>,
     target: Option<RuleTarget<'_>>,
@@ -105,7 +105,7 @@ pub(super) fn evaluate_lists(
 /// Returns the first decision that does not admit the user, who must exist. Without a target, only the realm's rules
 /// apply. Reads nothing in a realm without rules.
 pub(crate) fn check(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     subject: UserAuthentication<'_>,
     target: Option<RuleTarget<'_>>,
@@ -116,7 +116,7 @@ pub(crate) fn check(
 
 /// Returns a denial that holds whichever second factor the user goes on to present.
 pub(super) fn find_denial_with_every_factor(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     subject: UserAuthentication<'_>,
     lists: &[OwnedList],
@@ -135,7 +135,7 @@ pub(super) fn find_denial_with_every_factor(
 
 /// Returns the denial by the realm's rules of a user whom they admit neither now nor with any second factor.
 pub(crate) fn find_final_denial(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     subject: UserAuthentication<'_>,
 ) -> Result<Option<RuleDecision>, AbortError> {
@@ -146,7 +146,7 @@ pub(crate) fn find_final_denial(
 
 /// Whether the realm's rules require a second factor that the user has not presented.
 pub(crate) fn requires_second_factor(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     subject: UserAuthentication<'_>,
 ) -> Result<bool, AbortError> {
@@ -156,7 +156,7 @@ pub(crate) fn requires_second_factor(
 /// Returns the first denial for an owner of a service that users control. The owners are not present, so no second
 /// factor is required, and the rules that read `amr` or `acr` are skipped.
 pub(crate) fn check_owners(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     service: &StoredRecord<Clients>,
     target: RuleTarget<'_>,
@@ -204,7 +204,7 @@ pub(crate) fn check_owners(
 /// # Errors
 /// When the caller may not read the realm, or storage fails.
 pub fn explain(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     subject: UserAuthentication<'_>,
     target: Option<RuleTarget<'_>>,
@@ -232,7 +232,7 @@ pub struct RuleTrial<'a> {
 /// # Errors
 /// Inner error: the draft could not be saved, or the user or the client does not exist.
 pub fn try_rules(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     trial: &RuleTrial<'_>,
     caller: &Caller,

@@ -18,7 +18,7 @@ use crate::users::user;
 /// Returns the lock-out that replacing the realm's rules would cause. One that already exists is not reported, so that
 /// it can be repaired in several steps.
 pub(super) fn find_new(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     [old, new]: [&[StoredRule]; 2],
     caller: &Caller,
@@ -34,7 +34,7 @@ pub(super) fn find_new(
 
 /// Whether every administrator would have to add a first factor after an emailed link. If that email does not arrive,
 /// nobody is left to change the rules.
-fn do_administrators_need_email(read: &impl Read, realm: &RealmId, rules: &[StoredRule]) -> Result<bool, AbortError> {
+fn do_administrators_need_email(read: &dyn Read, realm: &RealmId, rules: &[StoredRule]) -> Result<bool, AbortError> {
     let Some(realm) = realm::get(read, realm)? else { return Ok(false) };
     let (administrators, lists) = (user::active_administrators(read, &realm.key)?, [(None, rules.to_vec())]);
     for administrator in &administrators {
@@ -52,7 +52,7 @@ fn do_administrators_need_email(read: &impl Read, realm: &RealmId, rules: &[Stor
 /// Returns the name of the rule that would deny the caller if these were the realm's rules, and the caller signed in
 /// again in the same way. Returns `None` for a caller who is not a user.
 fn find_rule_denying_caller(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     rules: &[StoredRule],
     caller: &Caller,

@@ -97,7 +97,7 @@ pub(crate) fn delete_for_client(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId)
     store(tx, realm, Some(id), Vec::new())
 }
 
-fn to_definitions(read: &impl Read, realm: &RealmId, rules: &[StoredRule]) -> Result<Vec<RuleDefinition>, AbortError> {
+fn to_definitions(read: &dyn Read, realm: &RealmId, rules: &[StoredRule]) -> Result<Vec<RuleDefinition>, AbortError> {
     rules.iter().map(|rule| RuleDefinition::from_stored(read, realm, rule)).collect()
 }
 
@@ -106,7 +106,7 @@ fn to_definitions(read: &impl Read, realm: &RealmId, rules: &[StoredRule]) -> Re
 /// # Errors
 /// When the caller may not read the realm, or storage fails.
 pub fn list(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     client: Option<&ClientId>,
     caller: &Caller,
@@ -119,7 +119,7 @@ pub fn list(
 ///
 /// # Errors
 /// When the caller may not read the realm, or storage fails.
-pub fn list_clients(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Vec<ClientId>, AbortError> {
+pub fn list_clients(read: &dyn Read, realm: &RealmId, caller: &Caller) -> Result<Vec<ClientId>, AbortError> {
     access::authorize_read(read, realm, caller, Permission::ReadRealm)?;
     Ok(record::load_all(read, realm)?.iter().filter_map(record::find_client).collect())
 }

@@ -65,17 +65,13 @@ pub(super) fn find_client(list: &StoredRecord<RuleLists>) -> Option<ClientId> {
     ClientId::parse(&list.key.1).ok()
 }
 
-pub(super) fn load(
-    read: &impl Read,
-    realm: &RealmId,
-    client: Option<&ClientId>,
-) -> Result<Vec<StoredRule>, AbortError> {
+pub(super) fn load(read: &dyn Read, realm: &RealmId, client: Option<&ClientId>) -> Result<Vec<StoredRule>, AbortError> {
     if read.level() < RuleLists::SINCE {
         return Ok(Vec::new());
     }
     Ok(read.get::<RuleLists>(&to_key(realm, client))?.map_or_default(|list| list.row.rules))
 }
 
-pub(super) fn load_all(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<RuleLists>>, AbortError> {
+pub(super) fn load_all(read: &dyn Read, realm: &RealmId) -> Result<Vec<StoredRecord<RuleLists>>, AbortError> {
     if read.level() < RuleLists::SINCE { Ok(Vec::new()) } else { read.all::<RuleListsOfRealm>(realm) }
 }

@@ -13,7 +13,7 @@ use crate::users::app_role::effective;
 type RuleReference = (Option<ClientId>, String, ReferenceTarget);
 
 /// Lists the groups and roles that rules test for.
-pub(crate) fn list_targets(read: &impl Read, realm: &RealmId) -> Result<Vec<RuleReference>, AbortError> {
+pub(crate) fn list_targets(read: &dyn Read, realm: &RealmId) -> Result<Vec<RuleReference>, AbortError> {
     let mut targets = Vec::new();
     for list in record::load_all(read, realm)? {
         let client = record::find_client(&list);
@@ -27,7 +27,7 @@ pub(crate) fn list_targets(read: &impl Read, realm: &RealmId) -> Result<Vec<Rule
 }
 
 /// Lists the names of the rules that are deleted with a client.
-pub(crate) fn list_names(read: &impl Read, realm: &RealmId, client: &str) -> Result<Vec<String>, AbortError> {
+pub(crate) fn list_names(read: &dyn Read, realm: &RealmId, client: &str) -> Result<Vec<String>, AbortError> {
     let Ok(id) = ClientId::parse(client) else { return Ok(Vec::new()) };
     Ok(record::load(read, realm, Some(&id))?.into_iter().map(|rule| rule.name).collect())
 }
@@ -40,7 +40,7 @@ fn only_rewards_membership(rule: &StoredRule) -> bool {
 
 /// Whether a member might escape a rule by leaving this group. If a rule tests for a role, that holds for every group
 /// with a role, because roles can include each other.
-pub(crate) fn is_restricting_group(read: &impl Read, realm: &RealmId, group: GroupId) -> Result<bool, AbortError> {
+pub(crate) fn is_restricting_group(read: &dyn Read, realm: &RealmId, group: GroupId) -> Result<bool, AbortError> {
     let mut tests_roles = false;
     for list in record::load_all(read, realm)? {
         for rule in list.row.rules.iter().filter(|rule| !only_rewards_membership(rule)) {
@@ -54,7 +54,7 @@ pub(crate) fn is_restricting_group(read: &impl Read, realm: &RealmId, group: Gro
 }
 
 /// Whether a rule may read one of these attributes.
-pub(crate) fn is_any_attribute_read(read: &impl Read, realm: &RealmId, names: &[&str]) -> Result<bool, AbortError> {
+pub(crate) fn is_any_attribute_read(read: &dyn Read, realm: &RealmId, names: &[&str]) -> Result<bool, AbortError> {
     let lists = record::load_all(read, realm)?;
     let mut rules = lists.iter().flat_map(|list| &list.row.rules);
     Ok(rules.any(|rule| names.iter().any(|name| reads_attribute(&rule.condition, name))))

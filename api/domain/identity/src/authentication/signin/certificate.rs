@@ -44,13 +44,13 @@ impl CertificateSignInError {
 
 /// Returns whether users can sign in with certificates, which requires cluster level 2.
 #[must_use]
-pub fn accepts_certificates(read: &impl Read) -> bool {
+pub fn accepts_certificates(read: &dyn Read) -> bool {
     read.level() >= ClusterLevel::CERTIFICATE_SESSIONS
 }
 
 /// Returns the user who owns a certificate. `access_method` is the access method that they first want to use it for.
 pub(crate) fn find_certificate_owner(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     certificate: &CertificateIdentity,
     access_method: AccessMethod,
@@ -75,7 +75,7 @@ pub(crate) fn find_certificate_owner(
 /// # Errors
 /// When storage fails. Inner error: see [`CertificateSignInError`].
 pub fn certificate_owner_name(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     certificate: &CertificateIdentity,
 ) -> Result<Result<String, CertificateSignInError>, AbortError> {

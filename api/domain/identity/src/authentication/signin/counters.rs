@@ -109,7 +109,7 @@ pub(crate) struct ThrottleCounter {
 
 impl ThrottleCounter {
     pub(crate) fn load(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         kind: CounterKind,
         account: Option<&AttemptTarget>,
@@ -152,7 +152,7 @@ impl ThrottleCounter {
 }
 
 /// Loads the counters that counted an attempt.
-fn load_counters(read: &impl Read, attempt: &SignInAttempt) -> Result<Vec<ThrottleCounter>, AbortError> {
+fn load_counters(read: &dyn Read, attempt: &SignInAttempt) -> Result<Vec<ThrottleCounter>, AbortError> {
     let SignInAttempt { realm, account, name, network, device, .. } = attempt;
     let load = |kind, account, key_suffix: &[u8]| ThrottleCounter::load(read, realm, kind, account, key_suffix);
     Ok(match device {

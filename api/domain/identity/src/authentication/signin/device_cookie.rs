@@ -20,18 +20,13 @@ pub(super) type DeviceId = [u8; 16];
 pub struct DeviceToken(String);
 
 impl DeviceToken {
-    pub(super) fn issue(
-        read: &impl Read,
-        realm: &RealmId,
-        user: UserId,
-        device: &DeviceId,
-    ) -> Result<Self, AbortError> {
+    pub(super) fn issue(read: &dyn Read, realm: &RealmId, user: UserId, device: &DeviceId) -> Result<Self, AbortError> {
         continuation::sign(read, realm, ContinuationKind::Device, &[user.0, *device].concat()).map(Self)
     }
 
     /// Returns the device ID in a cookie, if that browser has signed in to this account.
     pub(super) fn verify(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         user: UserId,
         text: &str,

@@ -33,7 +33,7 @@ impl BlindWriteTable for LastLogins {}
 ///
 /// # Errors
 /// When storage fails.
-pub fn last_login(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Option<Timestamp>, AbortError> {
+pub fn last_login(read: &dyn Read, realm: &RealmId, user: UserId) -> Result<Option<Timestamp>, AbortError> {
     let stored = read.get::<LastLogins>(&(realm.clone(), user))?;
     Ok(stored.map(|stored| Timestamp(stored.row.logged_in_at_ms)))
 }

@@ -201,7 +201,7 @@ pub fn begin(
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_user_by_login(read: &impl Read, realm: &RealmId, login: &str) -> Result<Option<UserId>, AbortError> {
+pub fn find_user_by_login(read: &dyn Read, realm: &RealmId, login: &str) -> Result<Option<UserId>, AbortError> {
     if let Some(user) = user::find_by_name(read, realm, login)? {
         return Ok(Some(user.id()));
     }
@@ -212,7 +212,7 @@ pub fn find_user_by_login(read: &impl Read, realm: &RealmId, login: &str) -> Res
 }
 
 fn load_candidate(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: Option<UserId>,
 ) -> Result<Result<SignInCandidate, PasswordSignInError>, AbortError> {

@@ -77,7 +77,7 @@ pub(crate) struct AuthenticatedUser {
 
 /// Returns whether the realm lets this user sign in with a local password.
 pub(super) fn can_use_local_password(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     user: &StoredRecord<Users>,
 ) -> Result<bool, AbortError> {

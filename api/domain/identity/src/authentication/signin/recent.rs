@@ -74,7 +74,7 @@ impl Table for RecentSignIns {
 }
 
 /// Returns a user's recent sign-ins, newest first.
-pub(crate) fn list(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<RecentSignIn>, AbortError> {
+pub(crate) fn list(read: &dyn Read, realm: &RealmId, user: UserId) -> Result<Vec<RecentSignIn>, AbortError> {
     if read.level() < RecentSignIns::SINCE {
         return Ok(Vec::new());
     }

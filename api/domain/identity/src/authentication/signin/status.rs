@@ -31,7 +31,7 @@ pub struct SignInStatus {
     pub delayed_until_ms: Option<u64>,
 }
 
-pub(crate) fn status(read: &impl Read, user: &StoredRecord<Users>) -> Result<SignInStatus, AbortError> {
+pub(crate) fn status(read: &dyn Read, user: &StoredRecord<Users>) -> Result<SignInStatus, AbortError> {
     let id = user.id();
     let Some(realm) = realm::get(read, user.realm_id())? else { return Ok(SignInStatus::default()) };
     let is_password_allowed = can_use_local_password(read, &realm, user)?;
@@ -78,7 +78,7 @@ pub(crate) fn status(read: &impl Read, user: &StoredRecord<Users>) -> Result<Sig
 }
 
 /// Returns whether the realm has an identity source for the protocol of one of the user's linked accounts.
-fn has_usable_link(read: &impl Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
+fn has_usable_link(read: &dyn Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
     if user.row.linked.is_empty() {
         return Ok(false);
     }

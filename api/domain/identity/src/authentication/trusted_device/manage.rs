@@ -46,7 +46,7 @@ impl ClassifiedError for DeviceNotFoundError {
 ///
 /// # Errors
 /// When storage fails.
-pub fn offered_days(read: &impl Read, realm: &Realm, user: &StoredRecord<Users>) -> Result<Option<u32>, AbortError> {
+pub fn offered_days(read: &dyn Read, realm: &Realm, user: &StoredRecord<Users>) -> Result<Option<u32>, AbortError> {
     let days = realm.trusted_device_days;
     Ok((days > 0 && !access::privileges_need_factor(read, user)?).then_some(days))
 }
@@ -55,7 +55,7 @@ pub fn offered_days(read: &impl Read, realm: &Realm, user: &StoredRecord<Users>)
 ///
 /// # Errors
 /// When storage fails.
-pub fn can_skip_factor(read: &impl Read, user: &StoredRecord<Users>, token_hash: &[u8]) -> Result<bool, AbortError> {
+pub fn can_skip_factor(read: &dyn Read, user: &StoredRecord<Users>, token_hash: &[u8]) -> Result<bool, AbortError> {
     Ok(!token_hash.is_empty()
         && list(read, &user.key)?.iter().any(|device| device.token_hash == token_hash)
         && !access::privileges_need_factor(read, user)?)

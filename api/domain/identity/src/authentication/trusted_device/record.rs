@@ -70,17 +70,17 @@ impl Marker for TrustNotBefore {
     const ID: MarkerId = tables::TRUST_NOT_BEFORE;
 }
 
-fn get(read: &impl Read, key: &(RealmId, UserId)) -> Result<Option<StoredRecord<TrustedDevices>>, AbortError> {
+fn get(read: &dyn Read, key: &(RealmId, UserId)) -> Result<Option<StoredRecord<TrustedDevices>>, AbortError> {
     if read.level() < TrustedDevices::SINCE { Ok(None) } else { read.get::<TrustedDevices>(key) }
 }
 
 /// Lists a user's stored devices, including those that are no longer trusted.
-pub(crate) fn list_stored(read: &impl Read, key: &(RealmId, UserId)) -> Result<Vec<TrustedDevice>, AbortError> {
+pub(crate) fn list_stored(read: &dyn Read, key: &(RealmId, UserId)) -> Result<Vec<TrustedDevice>, AbortError> {
     Ok(get(read, key)?.map_or_default(|stored| stored.row.devices))
 }
 
 /// Lists the devices that are trusted now, newest first. None survives a restore, which may have lost its removal.
-pub(crate) fn list(read: &impl Read, key: &(RealmId, UserId)) -> Result<Vec<TrustedDevice>, AbortError> {
+pub(crate) fn list(read: &dyn Read, key: &(RealmId, UserId)) -> Result<Vec<TrustedDevice>, AbortError> {
     let Some(stored) = get(read, key)? else { return Ok(Vec::new()) };
     let revocations = [
         read.marker::<UserNotBefore>(key)?,

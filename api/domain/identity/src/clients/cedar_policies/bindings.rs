@@ -46,7 +46,7 @@ pub fn guard_against_group_changes(tx: &mut Tx<'_>, realm: &RealmId) -> Result<(
 
 /// Returns the current version of each client's policies, under one guard.
 pub(crate) fn current_versions(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
 ) -> Result<Vec<StoredRecord<PolicyVersions>>, AbortError> {
     if read.level() < PolicySets::SINCE {
@@ -72,7 +72,7 @@ pub fn find_exact_group(view: &View<'_>, realm: &RealmId, name: &str) -> Result<
 /// # Errors
 /// When storage fails.
 pub fn load_bindings(
-    read: &impl Read,
+    read: &dyn Read,
     version: &StoredRecord<PolicyVersions>,
 ) -> Result<BTreeMap<String, FileBindings>, AbortError> {
     let (realm, client, _) = &version.key;

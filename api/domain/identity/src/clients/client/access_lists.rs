@@ -27,7 +27,7 @@ fn parse_role(client: &ClientId, text: &str) -> Option<RoleName> {
 
 /// Converts the lists that a patch has copied into `row` to their stored form, and validates them.
 pub(super) fn bind(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: &ClientId,
     patch: &ClientPatch,
@@ -77,7 +77,7 @@ pub(super) fn bind(
 ///
 /// # Errors
 /// When storage fails.
-pub fn access_group_names(read: &impl Read, realm: &RealmId, client: &Client) -> Result<Vec<String>, AbortError> {
+pub fn access_group_names(read: &dyn Read, realm: &RealmId, client: &Client) -> Result<Vec<String>, AbortError> {
     let mut names = Vec::new();
     for id in client.access_group_ids() {
         if group::get(read.unguarded(), realm, id)?.is_some() {
@@ -94,7 +94,7 @@ pub fn access_group_names(read: &impl Read, realm: &RealmId, client: &Client) ->
 /// # Errors
 /// When storage fails.
 pub fn find_unknown_access_group<'a>(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     patch: &'a ClientPatch,
 ) -> Result<Option<&'a str>, AbortError> {
@@ -111,7 +111,7 @@ pub fn find_unknown_access_group<'a>(
 /// # Errors
 /// When storage fails.
 pub fn find_unknown_access_role<'a>(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: &ClientId,
     patch: &'a ClientPatch,
@@ -131,7 +131,7 @@ pub fn find_unknown_access_role<'a>(
 /// # Errors
 /// When storage fails.
 pub fn find_undefined_access_role(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: &ClientId,
 ) -> Result<Option<String>, AbortError> {

@@ -20,7 +20,7 @@ impl Client {
 
 /// Loads the other clients that are among the audiences of a client's token.
 pub(crate) fn load_audiences(
-    read: &impl Read,
+    read: &dyn Read,
     client: &StoredRecord<Clients>,
     audiences: &[String],
 ) -> Result<Vec<StoredRecord<Clients>>, AbortError> {

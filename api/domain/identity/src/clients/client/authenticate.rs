@@ -1,6 +1,9 @@
 //! Client authentication.
 
-use raft_store_core::{AbortError, Read, SealedValue, StoredRecord, Table as _, Tx};
+use std::convert::Infallible;
+use std::sync::Arc;
+
+use raft_store_core::{AbortError, Read, SealedValue, StoredRecord, Table as _, Tx, View};
 
 use super::assertion::{Assertion, AssertionError};
 use super::certificate::ClientCertificate;
@@ -13,6 +16,7 @@ use super::used_assertion::{self, UsedAssertions};
 use crate::authentication::hook::HookAnswers;
 use crate::clients::workload::{WorkloadToken, WorkloadTokenError};
 use crate::ids::{ClientId, RealmId};
+use crate::query_cache::{CachedResult, QueryCache, size};
 use crate::realms::realm::Realms;
 use crate::tokens::sender_constraint::{Confirmation, ProofOfPossession};
 use crate::{RecordKey as _, restore};
@@ -83,10 +87,10 @@ pub enum ClientAuthError {
     Suspended,
 }
 
-/// An authenticated, active client. Obtained only from [`authenticate`] and [`authenticate_once`].
+/// An authenticated, active client. Obtained only from [`authenticate`] and its variants.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AuthenticatedClient {
-    stored: StoredRecord<Clients>,
+    stored: Arc<StoredRecord<Clients>>,
     method: AuthMethod,
     possession: ProofOfPossession,
     /// The answers that hooks have given to this request.
@@ -138,13 +142,13 @@ impl AuthenticatedClient {
 
     /// The client's record, with its key and revision.
     #[must_use]
-    pub const fn stored(&self) -> &StoredRecord<Clients> {
+    pub fn stored(&self) -> &StoredRecord<Clients> {
         &self.stored
     }
 
     /// The client's record.
     #[must_use]
-    pub const fn record(&self) -> &Client {
+    pub fn record(&self) -> &Client {
         &self.stored.row
     }
 
@@ -159,17 +163,17 @@ impl AuthenticatedClient {
     ///
     /// # Errors
     /// Inner error: the client was deleted or suspended. Outer error: when storage fails.
-    pub fn reload(&self, read: &impl Read) -> Result<Result<Self, ClientAuthError>, AbortError> {
+    pub fn reload(&self, read: &dyn Read) -> Result<Result<Self, ClientAuthError>, AbortError> {
         let current = super::get(read, self.realm(), self.id())?;
         Ok(match current.filter(|client| client.row.created_ms == self.stored.row.created_ms) {
-            Some(stored) => require_active(read, stored, self.method, self.secret)?
+            Some(stored) => require_active(read, Arc::new(stored), self.method, self.secret)?
                 .map(|reloaded| reloaded.with_possession(self.possession.clone())),
             None => Err(ClientAuthError::UnknownClient),
         })
     }
 }
 
-fn find(read: &impl Read, realm: &RealmId, id: &str) -> Result<Option<StoredRecord<Clients>>, AbortError> {
+fn find(read: &dyn Read, realm: &RealmId, id: &str) -> Result<Option<StoredRecord<Clients>>, AbortError> {
     match ClientId::parse(id) {
         Ok(id) => super::get(read, realm, &id),
         Err(_) => Ok(None),
@@ -185,21 +189,69 @@ fn find(read: &impl Read, realm: &RealmId, id: &str) -> Result<Option<StoredReco
 /// # Errors
 /// Inner error: see [`ClientAuthError`]. Outer error: when storage fails, or this node is sealed.
 pub fn authenticate(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     presented: &PresentedCredentials<'_>,
+) -> Result<Result<AuthenticatedClient, ClientAuthError>, AbortError> {
+    let stored = find(read, realm, presented.client_id)?.map(Arc::new);
+    verify_proof(read, stored, presented, &|| SecretKey::load(read, realm).map(Arc::new))
+}
+
+/// The record of the client with a presented ID, in the query cache.
+struct CachedClient(Arc<StoredRecord<Clients>>);
+
+impl CachedResult for CachedClient {
+    fn estimated_bytes(&self) -> usize {
+        size::of_record(&self.0)
+    }
+}
+
+impl CachedResult for SecretKey {
+    fn estimated_bytes(&self) -> usize {
+        0
+    }
+}
+
+/// Authenticates like [`authenticate`], with the client's record and the realm's key from a cache. The credentials are
+/// verified every time.
+///
+/// # Errors
+/// As [`authenticate`].
+pub fn authenticate_cached(
+    view: &View<'_>,
+    cache: &QueryCache,
+    realm: &RealmId,
+    presented: &PresentedCredentials<'_>,
+) -> Result<Result<AuthenticatedClient, ClientAuthError>, AbortError> {
+    let id = presented.client_id;
+    let load = |view: &View<'_>| Ok(find(view, realm, id)?.map(Arc::new).map(CachedClient).ok_or(()));
+    let stored = cache.get_or_run(view, (realm, id), load)?.ok().map(|client| Arc::clone(&client.0));
+    verify_proof(view, stored, presented, &|| {
+        let Ok(key) = cache.get_or_run(view, realm, |view| SecretKey::load(view, realm).map(Ok::<_, Infallible>))?;
+        Ok(key)
+    })
+}
+
+type SecretKeyLoader<'a> = dyn Fn() -> Result<Arc<SecretKey>, AbortError> + 'a;
+
+/// Verifies credentials against the record of the client that they name, if there is one.
+fn verify_proof(
+    read: &dyn Read,
+    stored: Option<Arc<StoredRecord<Clients>>>,
+    presented: &PresentedCredentials<'_>,
+    load_key: &SecretKeyLoader<'_>,
 ) -> Result<Result<AuthenticatedClient, ClientAuthError>, AbortError> {
     use AuthMethod::{ClientSecretBasic, ClientSecretPost, SelfSignedTlsClientAuth, TlsClientAuth};
     if matches!(presented.proof, ClientProof::Assertion(..)) {
         return Ok(Err(ClientAuthError::AssertionNotAccepted));
     }
-    let Some(stored) = find(read, realm, presented.client_id)? else { return Ok(Err(ClientAuthError::UnknownClient)) };
+    let Some(stored) = stored else { return Ok(Err(ClientAuthError::UnknownClient)) };
     let registered = stored.row.auth_method()?;
     let mut used_secret = None;
     let (method, error) = match presented.proof {
         ClientProof::Assertion(..) | ClientProof::None => (AuthMethod::None, None),
         ClientProof::Secret(secret, method) => {
-            used_secret = find_secret(read, &stored, secret)?;
+            used_secret = find_secret(read, &stored, secret, load_key)?;
             (method, used_secret.is_none().then_some(ClientAuthError::WrongSecret))
         }
         ClientProof::Workload(token, fetched) => {
@@ -273,12 +325,12 @@ pub fn authenticate_once(
     {
         return Ok(Err(AssertionError::Replayed.into()));
     }
-    require_active(tx, stored, method, used_secret)
+    require_active(tx, Arc::new(stored), method, used_secret)
 }
 
 fn require_active(
-    read: &impl Read,
-    stored: StoredRecord<Clients>,
+    read: &dyn Read,
+    stored: Arc<StoredRecord<Clients>>,
     method: AuthMethod,
     secret: Option<SecretId>,
 ) -> Result<Result<AuthenticatedClient, ClientAuthError>, AbortError> {
@@ -297,14 +349,15 @@ fn require_active(
 
 /// Finds the valid secret that equals the presented one.
 fn find_secret(
-    read: &impl Read,
+    read: &dyn Read,
     client: &StoredRecord<Clients>,
     presented: &str,
+    load_key: &SecretKeyLoader<'_>,
 ) -> Result<Option<SecretId>, AbortError> {
     if presented.len() > MAX_SECRET_BYTES {
         return Ok(None);
     }
-    let key = SecretKey::load(read, client.realm_id())?;
+    let key = load_key()?;
     let mut secrets = client.row.valid_secrets(read.now());
     Ok(secrets
         .find(|(secret, _)| key.verify(client.client_id().as_str(), presented, secret))
@@ -313,12 +366,12 @@ fn find_secret(
 
 /// Finds the valid secret that signed an assertion.
 fn find_signing_secret(
-    read: &impl Read,
+    read: &dyn Read,
     client: &StoredRecord<Clients>,
     assertion: &Assertion,
 ) -> Result<Option<SecretId>, AbortError> {
     for (secret, sealed) in client.row.valid_secrets(read.now()).filter(|(_, sealed)| !sealed.is_empty()) {
-        if assertion.is_signed_with(&read.open::<Clients>(&client.key, &SealedValue(sealed.to_vec()))?) {
+        if assertion.is_signed_with(&read.unseal::<Clients>(&client.key, &SealedValue(sealed.to_vec()))?) {
             return Ok(Some(secret.id()));
         }
     }
@@ -347,7 +400,7 @@ pub struct RegisteredAuthMethod {
 /// # Errors
 /// When storage fails.
 pub fn load_auth_method(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: &str,
 ) -> Result<Option<RegisteredAuthMethod>, AbortError> {

@@ -164,7 +164,7 @@ pub(super) fn create_unchecked(
     Ok(Ok(CreatedClient { client: row, uses_secret: with_secret }))
 }
 
-fn default_scopes(read: &impl Read, realm: &RealmId) -> Result<String, AbortError> {
+fn default_scopes(read: &dyn Read, realm: &RealmId) -> Result<String, AbortError> {
     let known_scopes = realm_scope::list_known(read, realm)?;
     let values: Vec<String> = known_scopes.into_iter().filter(|scope| scope.default).map(|scope| scope.value).collect();
     Ok(values.join(" "))

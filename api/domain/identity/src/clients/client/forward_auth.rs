@@ -52,7 +52,7 @@ pub(super) fn origins(values: &[String], realm: &Realm) -> Result<(), &'static s
 
 /// Validates the origins that a client gains.
 pub(super) fn validate_added_origins(
-    read: &impl Read,
+    read: &dyn Read,
     id: &ClientId,
     previous: &[String],
     row: &Client,
@@ -75,7 +75,7 @@ pub(super) fn validate_added_origins(
 
 /// Describes an origin of an imported client that is on a host of another realm.
 pub(crate) fn find_host_conflict(
-    read: &impl Read,
+    read: &dyn Read,
     (own_realm, id): &(RealmId, ClientId),
     row: &Client,
 ) -> Result<Option<String>, AbortError> {
@@ -107,7 +107,7 @@ pub struct OriginConflictError {
 
 /// Finds a client of any realm with an origin on one of these hosts.
 pub(crate) fn find_origin_conflict(
-    read: &impl Read,
+    read: &dyn Read,
     hosts: &[String],
 ) -> Result<Option<OriginConflictError>, AbortError> {
     for name in hosts.iter().filter_map(|host| parse_host(&format!("https://{host}"))) {
@@ -127,7 +127,7 @@ pub(crate) fn find_origin_conflict(
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_forward_auth_origin(read: &impl Read, realm: &RealmId, origin: &str) -> Result<bool, AbortError> {
+pub fn is_forward_auth_origin(read: &dyn Read, realm: &RealmId, origin: &str) -> Result<bool, AbortError> {
     let Some(host) = parse_host(origin).filter(|host| host.len() <= MAX_ORIGIN_BYTES) else { return Ok(false) };
     for client in read.all::<ClientsWithOriginHost>(&host)? {
         if client.key.0 == *realm

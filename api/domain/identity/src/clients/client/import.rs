@@ -218,7 +218,7 @@ pub fn create_client(
 /// # Errors
 /// When the caller is not an operator, or storage fails.
 pub fn diff_client(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     imported: &ImportedClient,
     caller: &Caller,

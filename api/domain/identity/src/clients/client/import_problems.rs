@@ -96,7 +96,7 @@ fn list_problems(row: &Client, imported: &ImportedClient, realm: &RealmId) -> Re
 /// # Errors
 /// When the caller is not an operator, or storage fails.
 pub fn list_client_problems(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     imported: &ImportedClient,
     caller: &Caller,

@@ -8,7 +8,7 @@ use crate::ids::{ClientId, RealmId};
 
 /// Checks that the caller may manage a client, and loads its record. Returns `None` if the client does not exist.
 pub(super) fn load_authorized<'a>(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &'a RealmId,
     id: &ClientId,
     caller: &'a Caller,

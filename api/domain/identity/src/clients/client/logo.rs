@@ -97,7 +97,7 @@ pub fn set_logo(
 ///
 /// # Errors
 /// When storage fails.
-pub fn load_logo_hash(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<Option<String>, AbortError> {
+pub fn load_logo_hash(read: &dyn Read, realm: &RealmId, id: &ClientId) -> Result<Option<String>, AbortError> {
     Ok(super::get(read, realm, id)?.and_then(|client| client.row.logo_hash))
 }
 
@@ -105,7 +105,7 @@ pub fn load_logo_hash(read: &impl Read, realm: &RealmId, id: &ClientId) -> Resul
 ///
 /// # Errors
 /// When storage fails.
-pub fn load_logo(read: &impl Read, realm: &RealmId, id: &ClientId, hash: &str) -> Result<Option<Vec<u8>>, AbortError> {
+pub fn load_logo(read: &dyn Read, realm: &RealmId, id: &ClientId, hash: &str) -> Result<Option<Vec<u8>>, AbortError> {
     if load_logo_hash(read, realm, id)?.as_deref() != Some(hash) {
         return Ok(None);
     }

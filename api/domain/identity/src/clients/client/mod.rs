@@ -73,7 +73,7 @@ pub use assertion::{
 pub(crate) use audience_clients::load_audiences;
 pub use authenticate::{
     AuthenticatedClient, ClientAuthError, ClientProof, PresentedCredentials, RegisteredAuthMethod, authenticate,
-    authenticate_once, load_auth_method,
+    authenticate_cached, authenticate_once, load_auth_method,
 };
 pub use certificate::ClientCertificate;
 pub use create::{CreateClientError, CreatedClient, NewClient, create};
@@ -128,7 +128,7 @@ pub const MAX_PAGE: usize = 100;
 /// # Errors
 /// When storage fails.
 pub(crate) fn get(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: &ClientId,
 ) -> Result<Option<StoredRecord<Clients>>, AbortError> {
@@ -150,7 +150,7 @@ fn put(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, row: &Client) -> Result<
 ///
 /// # Errors
 /// When storage fails.
-pub fn load_name(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<Option<String>, AbortError> {
+pub fn load_name(read: &dyn Read, realm: &RealmId, id: &ClientId) -> Result<Option<String>, AbortError> {
     Ok(get(read, realm, id)?.map(|client| client.row.client_name))
 }
 
@@ -158,7 +158,7 @@ pub fn load_name(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<Opt
 ///
 /// # Errors
 /// When storage fails.
-pub fn was_deleted(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
+pub fn was_deleted(read: &dyn Read, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
     Ok(get(read, realm, id)?.is_none() && read.marker::<ClientNotBefore>(&(realm.clone(), id.clone()))?.is_some())
 }
 

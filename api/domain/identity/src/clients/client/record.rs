@@ -252,7 +252,7 @@ impl Client {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn is_usable(&self, read: &impl Read, realm: &RealmId) -> Result<bool, AbortError> {
+    pub fn is_usable(&self, read: &dyn Read, realm: &RealmId) -> Result<bool, AbortError> {
         let Some(trust) = self.trust.as_ref().filter(|_| self.active) else { return Ok(self.active) };
         Ok(read.get::<Realms>(realm)?.is_some_and(|realm| trust.is_valid(&realm.row, read.now())))
     }

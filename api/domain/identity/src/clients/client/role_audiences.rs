@@ -75,7 +75,7 @@ impl RecordSet for ClientsWithRoleAudience {
 ///
 /// # Errors
 /// When storage fails.
-pub fn has_unknown_role_audience(read: &impl Read, realm: &RealmId, audiences: &[String]) -> Result<bool, AbortError> {
+pub fn has_unknown_role_audience(read: &dyn Read, realm: &RealmId, audiences: &[String]) -> Result<bool, AbortError> {
     for audience in audiences.iter().filter(|audience| *audience != ANY) {
         let Ok(id) = ClientId::parse(audience) else { return Ok(true) };
         if read.get::<Clients>(&(realm.clone(), id))?.is_none() {
@@ -87,7 +87,7 @@ pub fn has_unknown_role_audience(read: &impl Read, realm: &RealmId, audiences: &
 
 /// Checks that a patch lists only existing clients.
 pub(super) fn validate(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     patch: &ClientPatch,
 ) -> Result<Result<(), InvalidClientError>, AbortError> {

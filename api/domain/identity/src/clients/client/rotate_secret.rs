@@ -37,7 +37,7 @@ pub enum RevocationScope {
 /// # Errors
 /// When the caller may not manage the client, or storage fails.
 pub fn is_current_secret(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: &ClientId,
     secret: &ClientSecret,

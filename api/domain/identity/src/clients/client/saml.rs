@@ -72,7 +72,7 @@ fn entity_key(realm: &RealmId, entity_id: &str) -> (RealmId, [u8; 32]) {
 
 /// Returns the client with this entity ID.
 pub(crate) fn find_by_entity_id(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     entity_id: &str,
 ) -> Result<Option<StoredRecord<Clients>>, AbortError> {

@@ -36,7 +36,7 @@ impl SamlSettings {
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn find_imminent_idp_expiry(read: &impl Read, realm: &RealmId) -> Result<Option<u64>, AbortError> {
+pub fn find_imminent_idp_expiry(read: &dyn Read, realm: &RealmId) -> Result<Option<u64>, AbortError> {
     let expiry = KeyRing::load_expiry(read, realm, &FederationEntity::SamlIdp)?;
     Ok(expiry.filter(|expires_ms| *expires_ms <= read.now().0 + EXPIRY_WARNING_MS))
 }
@@ -72,7 +72,7 @@ pub struct SamlClientStatus {
 }
 
 fn load_status(
-    read: &impl Read,
+    read: &dyn Read,
     key: (RealmId, ClientId),
     new_error: Option<String>,
 ) -> Result<SamlClientStatus, AbortError> {

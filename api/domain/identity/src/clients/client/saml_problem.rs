@@ -30,7 +30,7 @@ impl Table for SamlClientProblems {
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
 }
 
-pub(super) fn load_problem(read: &impl Read, key: &(RealmId, ClientId)) -> Result<SamlClientProblem, AbortError> {
+pub(super) fn load_problem(read: &dyn Read, key: &(RealmId, ClientId)) -> Result<SamlClientProblem, AbortError> {
     let stored = if read.level() < SamlClientProblems::SINCE { None } else { read.get::<SamlClientProblems>(key)? };
     Ok(stored.map_or_default(|stored| stored.row))
 }

@@ -130,7 +130,7 @@ fn find_missing_scope(claim: &str, scopes: &ScopeList, profile: JwtProfile) -> O
 /// # Errors
 /// When storage fails.
 pub fn list_claim_warnings(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     client: &StoredRecord<Clients>,
 ) -> Result<Vec<SamlClientWarning>, AbortError> {
@@ -159,7 +159,7 @@ pub fn list_claim_warnings(
 /// # Errors
 /// When storage fails.
 pub fn list_saml_warnings(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     client: &StoredRecord<Clients>,
 ) -> Result<Vec<SamlClientWarning>, AbortError> {

@@ -60,7 +60,7 @@ impl std::fmt::Debug for ClientSecret {
 pub(super) struct SecretKey(hmac::Key);
 
 impl SecretKey {
-    pub(super) fn load(read: &impl Read, realm: &RealmId) -> Result<Self, AbortError> {
+    pub(super) fn load(read: &dyn Read, realm: &RealmId) -> Result<Self, AbortError> {
         Ok(Self(hmac::Key::new(hmac::HMAC_SHA256, &load_client_secret_key(read, realm)?)))
     }
 

@@ -61,7 +61,7 @@ impl AuthenticatedClient {
     /// As [`KeyCache::id_token_signer`].
     pub fn id_token_signer(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &Realm,
         keys: &KeyCache,
     ) -> Result<Result<IdTokenSigner, KeyUnavailableError>, AbortError> {

@@ -71,7 +71,7 @@ pub(super) fn validate_client(patch: &ClientPatch, row: &mut Client) -> Result<(
 
 /// Checks that the issuer which a patch names exists. The read conflicts with a concurrent deletion of the issuer.
 pub(super) fn check_issuer_exists(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     patch: &ClientPatch,
 ) -> Result<Result<(), InvalidClientError>, AbortError> {

@@ -154,7 +154,7 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, name: &str, caller: &Caller) -> 
 ///
 /// # Errors
 /// When the caller may not read clients, or storage fails.
-pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Vec<(String, WorkloadIssuer)>, AbortError> {
+pub fn list(read: &dyn Read, realm: &RealmId, caller: &Caller) -> Result<Vec<(String, WorkloadIssuer)>, AbortError> {
     access::authorize_read(read, realm, caller, Permission::ReadClients)?;
     if read.level() < WorkloadIssuers::SINCE {
         return Ok(Vec::new());

@@ -66,7 +66,7 @@ pub(super) fn is_valid_name(name: &str) -> bool {
     (1..=63).contains(&name.len()) && name.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-'))
 }
 
-pub(crate) fn get(read: &impl Read, realm: &RealmId, name: &str) -> Result<Option<WorkloadIssuer>, AbortError> {
+pub(crate) fn get(read: &dyn Read, realm: &RealmId, name: &str) -> Result<Option<WorkloadIssuer>, AbortError> {
     if read.level() < WorkloadIssuers::SINCE || !is_valid_name(name) {
         return Ok(None);
     }

@@ -92,7 +92,7 @@ impl WorkloadToken {
     /// Loads the client's workload issuer, if the token claims to come from it.
     fn load_issuer(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         client: &StoredRecord<Clients>,
     ) -> Result<Option<WorkloadIssuer>, AbortError> {
         Ok(record::get(read, client.realm_id(), &client.row.workload_issuer)?.filter(|row| row.issuer == self.issuer()))
@@ -104,7 +104,7 @@ impl WorkloadToken {
     /// When storage fails.
     pub fn find_key_source(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         client: &ClientId,
     ) -> Result<Option<IssuerKeySource>, AbortError> {
@@ -117,7 +117,7 @@ impl WorkloadToken {
     /// Verifies that the token is valid and comes from the client's workload.
     pub(in crate::clients) fn verify(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         client: &StoredRecord<Clients>,
         fetched: Option<&FetchedKeys>,
     ) -> Result<Result<(), WorkloadTokenError>, AbortError> {

@@ -56,7 +56,7 @@ pub struct ChainVerificationInfo {
 ///
 /// # Errors
 /// When storage fails.
-pub fn load_verification_info(read: &impl Read, chain: &AuditChain) -> Result<ChainVerificationInfo, AbortError> {
+pub fn load_verification_info(read: &dyn Read, chain: &AuditChain) -> Result<ChainVerificationInfo, AbortError> {
     let name = chain.name().to_owned();
     Ok(ChainVerificationInfo {
         checkpoint: read.get::<Checkpoints>(&name)?.map(|stored| stored.row.jws),
@@ -123,9 +123,9 @@ pub fn store_key(tx: &mut Tx<'_>, key: &GeneratedKey) -> Result<TxDecision<()>, 
 ///
 /// # Errors
 /// Inner error: when signing fails. Outer error: when storage fails, or the node is sealed.
-pub fn sign_head(read: &impl Read, task: &CheckpointTask) -> Result<Option<Result<String, SignError>>, AbortError> {
+pub fn sign_head(read: &dyn Read, task: &CheckpointTask) -> Result<Option<Result<String, SignError>>, AbortError> {
     let Some(stored) = read.get::<AuditKeys>(&())? else { return Ok(None) };
-    let private = read.open::<AuditKeys>(&(), &SealedValue(stored.row.private_key))?;
+    let private = read.unseal::<AuditKeys>(&(), &SealedValue(stored.row.private_key))?;
     let kid = Kid::parse(&stored.row.kid).map_err(|_| AbortError::corrupt("audit key"))?;
     let signer = Signer::parse(SigningAlg::Es256, kid, &private).map_err(|_| AbortError::corrupt("audit key"))?;
     let digest = HEXLOWER.encode(&task.head.digest);

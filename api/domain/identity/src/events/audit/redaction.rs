@@ -36,11 +36,7 @@ impl Table for RedactedEvents {
 ///
 /// # Errors
 /// When storage fails.
-pub fn fill_redacted_bodies(
-    read: &impl Read,
-    chain: &AuditChain,
-    events: &mut [StoredEvent],
-) -> Result<(), AbortError> {
+pub fn fill_redacted_bodies(read: &dyn Read, chain: &AuditChain, events: &mut [StoredEvent]) -> Result<(), AbortError> {
     if read.level() < RedactedEvents::SINCE {
         return Ok(());
     }

@@ -38,7 +38,7 @@ pub fn set_retention(
 }
 
 /// Returns the time before which a chain's events are pruned; `None` if they are kept forever.
-pub(super) fn retention_cutoff(read: &impl Read, chain: &AuditChain) -> Result<Option<Timestamp>, AbortError> {
+pub(super) fn retention_cutoff(read: &dyn Read, chain: &AuditChain) -> Result<Option<Timestamp>, AbortError> {
     let retention = read.get::<Retentions>(&chain.name().to_owned())?;
     Ok(retention.map(|stored| Timestamp(read.now().0.saturating_sub(u64::from(stored.row.keep_days) * DAY_MS))))
 }
@@ -55,7 +55,7 @@ pub(super) enum PruneLimit {
 
 impl PruneLimit {
     /// Returns the limit of a chain, or `None` if all its events stay in the store.
-    pub(super) fn load(read: &impl Read, chain: &AuditChain) -> Result<Option<Self>, AbortError> {
+    pub(super) fn load(read: &dyn Read, chain: &AuditChain) -> Result<Option<Self>, AbortError> {
         match archive::last_archived(read, chain)? {
             Some(last) => Ok(Some(Self::Archived(last))),
             None => Ok(retention_cutoff(read, chain)?.map(Self::Before)),
@@ -71,7 +71,7 @@ impl PruneLimit {
 }
 
 /// Returns whether the event with this number exists and is due to be pruned.
-pub(super) fn is_prunable(read: &impl Read, chain: &AuditChain, number: u64) -> Result<bool, AbortError> {
+pub(super) fn is_prunable(read: &dyn Read, chain: &AuditChain, number: u64) -> Result<bool, AbortError> {
     let Some(limit) = PruneLimit::load(read, chain)? else { return Ok(false) };
     Ok(read.unguarded().audit_events(chain.name(), number, 1)?.first().is_some_and(|event| limit.includes(event)))
 }

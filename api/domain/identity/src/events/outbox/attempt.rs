@@ -184,7 +184,7 @@ fn settle(tx: &mut Tx<'_>, mut stored: StoredMessage, outcome: DeliveryOutcome) 
 
 /// Returns a message for the cluster that imports its realm: in doubt if it may have been sent without its record
 /// showing that.
-pub(crate) fn hold_if_possibly_sent(read: &impl Read, stored: StoredMessage) -> Result<OutboxMessage, AbortError> {
+pub(crate) fn hold_if_possibly_sent(read: &dyn Read, stored: StoredMessage) -> Result<OutboxMessage, AbortError> {
     let mut row = stored.row;
     let state = row.state()?;
     if state == MessageState::InFlight

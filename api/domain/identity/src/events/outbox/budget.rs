@@ -72,7 +72,7 @@ impl Table for QueueLimits {
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
 }
 
-fn are_emails_held(read: &impl Read, queue: &Queue) -> Result<bool, AbortError> {
+fn are_emails_held(read: &dyn Read, queue: &Queue) -> Result<bool, AbortError> {
     let (MessageKind::Mail, Ok(id)) = (queue.kind, RealmId::parse(&queue.realm)) else { return Ok(false) };
     Ok(realm::get(read, &id)?.is_some_and(|realm| realm.row.hold_emails))
 }
@@ -82,7 +82,7 @@ fn are_emails_held(read: &impl Read, queue: &Queue) -> Result<bool, AbortError> 
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_rejecting(read: &impl Read, queue: &Queue, priority: Priority) -> Result<bool, AbortError> {
+pub fn is_rejecting(read: &dyn Read, queue: &Queue, priority: Priority) -> Result<bool, AbortError> {
     if priority.budget().is_none() {
         return Ok(false);
     }

@@ -1,6 +1,6 @@
 //! Tests of queue budgets and delivery order.
 
-use raft_store_core::{ClusterLevel, Read as _, TxDecision};
+use raft_store_core::{ClusterLevel, TxDecision};
 
 use super::*;
 use crate::ids::{MessageId, RealmId};

@@ -152,9 +152,9 @@ impl MessageContent {
 }
 
 /// Loads a message's content. Returns `None` if it has been deleted.
-pub(super) fn load(read: &impl Read, key: &MessageKey) -> Result<Option<MessageContent>, AbortError> {
+pub(super) fn load(read: &dyn Read, key: &MessageKey) -> Result<Option<MessageContent>, AbortError> {
     let Some(stored) = read.get::<MessageContents>(key)? else { return Ok(None) };
-    let plaintext = read.open::<MessageContents>(key, &SealedValue(stored.row.sealed))?;
+    let plaintext = read.unseal::<MessageContents>(key, &SealedValue(stored.row.sealed))?;
     let encoded =
         EncodedContent::decode(plaintext.as_slice()).map_err(|_| AbortError::corrupt("content of a message"))?;
     Ok(encoded

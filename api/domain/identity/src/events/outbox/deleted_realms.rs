@@ -14,14 +14,14 @@ use crate::realms::realm;
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_realm_deleted(read: &impl Read, name: &str) -> Result<bool, AbortError> {
+pub fn is_realm_deleted(read: &dyn Read, name: &str) -> Result<bool, AbortError> {
     let Ok(id) = RealmId::parse(name) else { return Ok(false) };
     Ok(realm::get(read, &id)?.is_none())
 }
 
 /// Returns the messages without those of deleted realms.
 pub(super) fn without_deleted_realms(
-    read: &impl Read,
+    read: &dyn Read,
     messages: Vec<StoredMessage>,
 ) -> Result<Vec<StoredMessage>, AbortError> {
     let mut known = BTreeMap::new();

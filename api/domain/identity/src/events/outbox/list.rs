@@ -139,7 +139,7 @@ fn list_realm_emails(
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_key(read: &impl Read, id: MessageId) -> Result<Option<MessageKey>, AbortError> {
+pub fn find_key(read: &dyn Read, id: MessageId) -> Result<Option<MessageKey>, AbortError> {
     let realms = realm::list(read)?.into_iter().map(|realm| realm.key.to_string());
     for realm in std::iter::once(String::new()).chain(realms) {
         let key = (realm, id);
@@ -154,7 +154,7 @@ pub fn find_key(read: &impl Read, id: MessageId) -> Result<Option<MessageKey>, A
 ///
 /// # Errors
 /// When storage fails, or the caller is not an operator.
-pub fn load_entry(read: &impl Read, key: &MessageKey, caller: &Caller) -> Result<Option<OutboxEntryView>, AbortError> {
+pub fn load_entry(read: &dyn Read, key: &MessageKey, caller: &Caller) -> Result<Option<OutboxEntryView>, AbortError> {
     caller.require_operator()?;
     let Some(message) = read.get::<Outbox>(key)? else { return Ok(None) };
     Ok(Some(OutboxEntryView { message, content: content::load(read, key)? }))

@@ -242,7 +242,7 @@ impl Table for Outbox {
 }
 
 /// Whether the cluster level allows the outbox to be read and written.
-pub(super) fn is_available(read: &impl Read) -> bool {
+pub(super) fn is_available(read: &dyn Read) -> bool {
     read.level() >= Outbox::SINCE
 }
 

@@ -17,7 +17,7 @@ pub(super) fn placeholder_key() -> MessageKey {
     (String::new(), MessageId([0; 16]))
 }
 
-pub(super) fn is_reached(read: &impl Read) -> Result<bool, AbortError> {
+pub(super) fn is_reached(read: &dyn Read) -> Result<bool, AbortError> {
     Ok(is_available(read) && read.get::<Outbox>(&placeholder_key())?.is_some())
 }
 

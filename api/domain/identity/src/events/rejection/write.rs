@@ -76,7 +76,7 @@ pub fn write_batch(
 
 /// Returns the batch without the users who were erased while it was being counted. No later erasure would look for them
 /// in this event.
-fn without_erased(read: &impl Read, chain: &AuditChain, batch: &RejectionBatch) -> Result<RejectionBatch, AbortError> {
+fn without_erased(read: &dyn Read, chain: &AuditChain, batch: &RejectionBatch) -> Result<RejectionBatch, AbortError> {
     let mut anonymised = RejectionBatch { by_origin: BTreeMap::new(), ..batch.clone() };
     for (origin, count) in &batch.by_origin {
         let origin = match (RealmId::parse(chain.name()), UserId::parse(&origin.subject)) {

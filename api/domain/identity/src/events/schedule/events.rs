@@ -14,7 +14,7 @@ use crate::users::group::Memberships;
 use crate::users::identity_source::login_expiry_ms;
 use crate::users::{group, user};
 
-pub(super) fn holder_exists(read: &impl Read, realm: &RealmId, holder: RoleHolder) -> Result<bool, AbortError> {
+pub(super) fn holder_exists(read: &dyn Read, realm: &RealmId, holder: RoleHolder) -> Result<bool, AbortError> {
     Ok(match holder {
         RoleHolder::User(id) => user::get(read, realm, id)?.is_some(),
         RoleHolder::Group(id) => group::get(read, realm, id)?.is_some(),
@@ -60,7 +60,7 @@ pub(super) fn list_upcoming(
 }
 
 /// Whether a due transition took place. Its time may have been changed, or its target deleted, since it was scheduled.
-pub(super) fn has_happened(read: &impl Read, event: &StoredRecord<ScheduledEvents>) -> Result<bool, AbortError> {
+pub(super) fn has_happened(read: &dyn Read, event: &StoredRecord<ScheduledEvents>) -> Result<bool, AbortError> {
     let (realm, holder, transition) = &event.key;
     let ScheduledEvent { due_ms, created_revision } = event.row;
     if !holder_exists(read, realm, *holder)? {

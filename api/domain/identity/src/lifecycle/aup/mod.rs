@@ -51,7 +51,7 @@ pub struct AcceptableUsePolicy {
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId) -> Result<Option<AcceptableUsePolicy>, AbortError> {
+pub fn get(read: &dyn Read, realm: &RealmId) -> Result<Option<AcceptableUsePolicy>, AbortError> {
     let terms = realm::get(read, realm)?.and_then(|realm| realm.row.rules);
     let Some(terms) = terms.filter(|_| read.level() >= AupDocuments::SINCE) else { return Ok(None) };
     Ok(read.get::<AupDocuments>(realm)?.map(|stored| AcceptableUsePolicy { document: stored.row, terms }))

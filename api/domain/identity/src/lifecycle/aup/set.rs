@@ -44,7 +44,7 @@ impl ClassifiedError for AupError {
 /// # Errors
 /// Inner error: see [`AupError`]. Outer error: when storage fails.
 pub fn plan(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     patch: &AupPatch,
 ) -> Result<Result<AcceptableUsePolicy, AupError>, AbortError> {

@@ -128,7 +128,7 @@ fn has_other_applicant(
 
 /// Keeps an erasure from removing a name or email address that belonged to another user at the restore point, and that
 /// user's registration requests.
-fn spare_restored_users(read: &impl Read, realm: &RealmId, mut traces: UserTraces) -> Result<UserTraces, AbortError> {
+fn spare_restored_users(read: &dyn Read, realm: &RealmId, mut traces: UserTraces) -> Result<UserTraces, AbortError> {
     for address in &traces.emails {
         if !traces.shared_emails.contains(address)
             && user::find_by_email(read, realm, address)?.iter().any(|account| traces.id != account.id().0)
@@ -152,7 +152,7 @@ fn spare_restored_users(read: &impl Read, realm: &RealmId, mut traces: UserTrace
 
 /// Returns those of the user names that no user has.
 fn list_unused_names<'a>(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     names: impl Iterator<Item = &'a String>,
 ) -> Result<Vec<String>, AbortError> {

@@ -1,6 +1,6 @@
 //! Tests that erased users stay erased after a restore from an older backup.
 
-use raft_store_core::{AuditChain, Read as _, TxDecision};
+use raft_store_core::{AuditChain, TxDecision};
 use serde_json::{Value, json};
 
 use super::recognise_test::try_import;

@@ -21,7 +21,7 @@ pub(super) struct FingerprintHasher(hmac::Key);
 pub(super) type UserFingerprint = [u8; 32];
 
 impl FingerprintHasher {
-    pub(super) fn load(read: &impl Read, realm: &RealmId) -> Result<Self, AbortError> {
+    pub(super) fn load(read: &dyn Read, realm: &RealmId) -> Result<Self, AbortError> {
         Ok(Self(hmac::Key::new(hmac::HMAC_SHA256, &load_client_secret_key(read, realm)?)))
     }
 

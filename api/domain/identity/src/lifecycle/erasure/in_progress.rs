@@ -45,7 +45,7 @@ pub(crate) fn users_being_erased(view: &View<'_>, realm: &RealmId) -> Result<BTr
 
 /// Returns whether an erasure in progress will mask one of the email addresses that an account gains.
 pub(crate) fn gains_address_being_erased(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     old: &[Email],
     new: &[Email],
@@ -61,12 +61,12 @@ pub(crate) fn gains_address_being_erased(
 /// Returns whether a user was ever erased in the realm.
 ///
 /// A transaction that calls this function conflicts with the start of an erasure.
-pub(super) fn has_erasures(read: &impl Read, realm: &RealmId) -> Result<bool, AbortError> {
+pub(super) fn has_erasures(read: &dyn Read, realm: &RealmId) -> Result<bool, AbortError> {
     Ok(read.level() >= ErasedUsers::SINCE && read.epoch::<ErasedOfRealm>(realm)?.is_some())
 }
 
 /// Returns whether an erasure in progress will mask one of `emails`. The read is guarded only by [`has_erasures`].
-pub(super) fn will_mask_any(read: &impl Read, realm: &RealmId, emails: &[Email]) -> Result<bool, AbortError> {
+pub(super) fn will_mask_any(read: &dyn Read, realm: &RealmId, emails: &[Email]) -> Result<bool, AbortError> {
     let erasures = read.unguarded().scan_index::<ErasuresInProgress>(realm)?;
     let mut traces = erasures.iter().filter_map(|erasure| erasure.row.traces.as_ref());
     Ok(traces.any(|traces| {

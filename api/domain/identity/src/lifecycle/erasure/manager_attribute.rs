@@ -1,6 +1,6 @@
 //! Clears the enterprise `manager` attribute of users whose manager is erased.
 
-use raft_store_core::{AbortError, Key as _, Read as _, Tx};
+use raft_store_core::{AbortError, Key as _, Tx};
 
 use crate::ids::{RealmId, UserId};
 use crate::users::user::{EnterpriseAttributes, Users};

@@ -58,7 +58,7 @@ pub(super) fn store(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, pseudonym: U
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn load_original_id(read: &impl Read, realm: &RealmId, pseudonym: UserId) -> Result<Option<UserId>, AbortError> {
+pub fn load_original_id(read: &dyn Read, realm: &RealmId, pseudonym: UserId) -> Result<Option<UserId>, AbortError> {
     if read.level() < ErasureNotices::SINCE {
         return Ok(None);
     }

@@ -22,21 +22,21 @@ pub(crate) enum ErasureStatus {
 }
 
 /// Returns the realm's fingerprint hasher, or `None` if no user was ever erased in the realm.
-fn load_hasher_if_needed(read: &impl Read, realm: &RealmId) -> Result<Option<FingerprintHasher>, AbortError> {
+fn load_hasher_if_needed(read: &dyn Read, realm: &RealmId) -> Result<Option<FingerprintHasher>, AbortError> {
     if !has_erasures(read, realm)? {
         return Ok(None);
     }
     FingerprintHasher::load(read, realm).map(Some)
 }
 
-fn is_blocked(read: &impl Read, realm: &RealmId, fingerprint: UserFingerprint) -> Result<bool, AbortError> {
+fn is_blocked(read: &dyn Read, realm: &RealmId, fingerprint: UserFingerprint) -> Result<bool, AbortError> {
     let erased_users = read.all::<ErasedWithFingerprint>(&(realm.clone(), fingerprint))?;
     Ok(erased_users.iter().any(|erased| erased.row.readmitted_ms == 0))
 }
 
 /// Checks whether a new account with this ID and record would belong to an erased user.
 pub(crate) fn erasure_status(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: UserId,
     row: &User,
@@ -58,14 +58,14 @@ pub(crate) fn erasure_status(
 }
 
 /// Whether this ID belonged to an erased user who has not returned with it.
-pub(crate) fn is_erased(read: &impl Read, realm: &RealmId, id: UserId) -> Result<bool, AbortError> {
+pub(crate) fn is_erased(read: &dyn Read, realm: &RealmId, id: UserId) -> Result<bool, AbortError> {
     let Some(hasher) = load_hasher_if_needed(read, realm)? else { return Ok(false) };
     let was_erased = !read.all::<ErasedWithFingerprint>(&(realm.clone(), hasher.hash_id(id)))?.is_empty();
     Ok(was_erased && user::get(read, realm, id)?.is_none())
 }
 
 /// Whether a user name belonged to an erased user.
-pub(crate) fn is_name_of_erased(read: &impl Read, realm: &RealmId, name: &str) -> Result<bool, AbortError> {
+pub(crate) fn is_name_of_erased(read: &dyn Read, realm: &RealmId, name: &str) -> Result<bool, AbortError> {
     match load_hasher_if_needed(read, realm)? {
         Some(hasher) => is_blocked(read, realm, hasher.hash_login(name)),
         None => Ok(false),
@@ -74,7 +74,7 @@ pub(crate) fn is_name_of_erased(read: &impl Read, realm: &RealmId, name: &str) -
 
 /// Whether a certificate, SSH key or external account belonged to an erased user.
 pub(crate) fn is_identity_of_erased(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     identity: &IdentityKey,
 ) -> Result<bool, AbortError> {

@@ -1,7 +1,5 @@
 //! Tests that erased users are recognised.
 
-use raft_store_core::Read as _;
-
 use super::tests::{
     BERT, MIRA, PSEUDONYM, certificate, erase_completely, remaining_traces, run_erasure_job, setup, traces,
 };

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
-use raft_store_core::{AbortError, AuditChain, Read as _, View};
+use raft_store_core::{AbortError, AuditChain, View};
 
 use super::apply::deletion_rule;
 use super::audit_scan::AuditScan;

@@ -1,6 +1,6 @@
 //! Tests that an erasure through the indexes removes as much as one that scans, and reads less.
 
-use raft_store_core::{AuditChain, ClusterLevel, Read as _};
+use raft_store_core::{AuditChain, ClusterLevel};
 use serde_json::{Value, json};
 
 use super::tests::{BERT, MIRA, PSEUDONYM, erase_completely, remaining_traces, setup, setup_at_level, traces};

@@ -58,7 +58,7 @@ pub(super) fn remove_sets_and_marker(
     for part in 0..EXCHANGED_SHARDS {
         tx.forget_set::<ExchangedOfUser>(&(realm.clone(), identifiers.id, part))?;
     }
-    if raft_store_core::Read::marker::<UserNotBefore>(tx, &user_key)?.is_some() {
+    if tx.marker::<UserNotBefore>(&user_key)?.is_some() {
         crate::tokens::token::record_erased_user(tx, realm, identifiers.id)?;
     }
     tx.forget_marker::<UserNotBefore>(&user_key);

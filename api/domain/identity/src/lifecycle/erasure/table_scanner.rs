@@ -1,6 +1,6 @@
 //! Scans any table for records that mention a user.
 
-use raft_store_core::{AbortError, Key as _, Read as _, Row as _, StoredRecord, Table, Tx, View};
+use raft_store_core::{AbortError, Key as _, Row as _, StoredRecord, Table, Tx, View};
 
 use super::identifiers::UserIdentifiers;
 use crate::ids::RealmId;

@@ -1,7 +1,7 @@
 //! Tests of the data that remains after a user is erased.
 
 use prost::Message as _;
-use raft_store_core::{AuditChain, ClusterLevel, DAY_MS, Read as _, Table as _, Timestamp};
+use raft_store_core::{AuditChain, ClusterLevel, DAY_MS, Table as _, Timestamp};
 use serde_json::{Value, json};
 
 use super::*;

@@ -17,7 +17,7 @@ const LATE_AFTER_MS: u64 = 3_600_000;
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_due(read: &impl Read, realm: &RealmId, state: &ExpiryState) -> Result<bool, AbortError> {
+pub fn is_due(read: &dyn Read, realm: &RealmId, state: &ExpiryState) -> Result<bool, AbortError> {
     let now = read.now().0;
     if state.until_ms == 0 || now < state.until_ms {
         return Ok(false);
@@ -30,7 +30,7 @@ pub fn is_due(read: &impl Read, realm: &RealmId, state: &ExpiryState) -> Result<
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_late(read: &impl Read, realm: &RealmId, state: &ExpiryState) -> Result<bool, AbortError> {
+pub fn is_late(read: &dyn Read, realm: &RealmId, state: &ExpiryState) -> Result<bool, AbortError> {
     Ok(state.until_ms != 0 && delay_ms(read, realm, state)?.is_some_and(|delay| delay != 0))
 }
 
@@ -53,7 +53,7 @@ pub fn postpone(
 
 /// Returns by how many milliseconds a stage's email was late, or the cluster was restored after it. `None` if the email
 /// is still being delivered.
-fn delay_ms(read: &impl Read, realm: &RealmId, state: &ExpiryState) -> Result<Option<u64>, AbortError> {
+fn delay_ms(read: &dyn Read, realm: &RealmId, state: &ExpiryState) -> Result<Option<u64>, AbortError> {
     let email = match state.message() {
         Some(id) => read.get::<Outbox>(&(realm.to_string(), id))?.map(|stored| stored.row),
         None => None,

@@ -11,7 +11,7 @@ use crate::realms::realm::Realms;
 use crate::users::user::{User, Users, has_expired};
 
 /// Whether the realm lets users keep their access after their end time, until a job suspends them.
-fn has_grace_period(read: &impl Read, realm: &RealmId) -> Result<bool, AbortError> {
+fn has_grace_period(read: &dyn Read, realm: &RealmId) -> Result<bool, AbortError> {
     let has_grace = |realm: StoredRecord<Realms>| realm.row.end_grace_days != 0;
     Ok(read.level() >= ExpiryStates::SINCE && read.get::<Realms>(realm)?.is_some_and(has_grace))
 }
@@ -21,7 +21,7 @@ fn has_grace_period(read: &impl Read, realm: &RealmId) -> Result<bool, AbortErro
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_in_grace_period(read: &impl Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
+pub fn is_in_grace_period(read: &dyn Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
     let (realm, id) = &user.key;
     if !has_grace_period(read, realm)? {
         return Ok(false);

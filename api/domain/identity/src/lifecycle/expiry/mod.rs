@@ -46,7 +46,7 @@ pub fn is_exempt(labels: &[Label]) -> bool {
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, subject: &LifecycleSubject) -> Result<Option<ExpiryState>, AbortError> {
+pub fn get(read: &dyn Read, realm: &RealmId, subject: &LifecycleSubject) -> Result<Option<ExpiryState>, AbortError> {
     Ok(read.get::<ExpiryStates>(&(realm.clone(), subject.clone()))?.map(|stored| stored.row))
 }
 

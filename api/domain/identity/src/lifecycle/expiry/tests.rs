@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use prost::Message as _;
-use raft_store_core::{DAY_MS, Key as _, Read as _, Timestamp};
+use raft_store_core::{DAY_MS, Key as _, Timestamp};
 
 use super::*;
 use crate::golden::{compare, hex};

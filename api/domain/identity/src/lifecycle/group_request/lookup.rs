@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, Read, StoredRecord, Table as _, Tx, View};
 use super::record::{GroupRequests, GroupRequestsOfUser, PendingByAge};
 use crate::ids::{RealmId, RequestId, UserId};
 
-fn is_available(read: &impl Read) -> bool {
+fn is_available(read: &dyn Read) -> bool {
     read.level() >= GroupRequests::SINCE
 }
 
@@ -14,11 +14,7 @@ fn is_available(read: &impl Read) -> bool {
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(
-    read: &impl Read,
-    realm: &RealmId,
-    id: RequestId,
-) -> Result<Option<StoredRecord<GroupRequests>>, AbortError> {
+pub fn get(read: &dyn Read, realm: &RealmId, id: RequestId) -> Result<Option<StoredRecord<GroupRequests>>, AbortError> {
     if is_available(read) { read.get::<GroupRequests>(&(realm.clone(), id)) } else { Ok(None) }
 }
 
@@ -27,7 +23,7 @@ pub fn get(
 /// # Errors
 /// When storage fails.
 pub fn list_for_user(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: UserId,
 ) -> Result<Vec<StoredRecord<GroupRequests>>, AbortError> {

@@ -1,6 +1,6 @@
 //! Imports a consent that a user gave at another server.
 
-use raft_store_core::{Read as _, Tx, TxDecision};
+use raft_store_core::{Tx, TxDecision};
 
 use super::NotImportedError;
 use crate::access::{self, Caller, Permission};

@@ -42,7 +42,7 @@ impl ClassifiedError for NotImportedError {
 ///
 /// # Errors
 /// When the caller is not an operator, or storage fails.
-pub fn load_ledger(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Option<ImportLedger>, AbortError> {
+pub fn load_ledger(read: &dyn Read, realm: &RealmId, caller: &Caller) -> Result<Option<ImportLedger>, AbortError> {
     access::authorize(read, realm, caller, Permission::Operate)?;
     ImportLedger::load(read, realm)
 }

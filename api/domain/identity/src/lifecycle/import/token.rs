@@ -111,7 +111,7 @@ pub fn create_refresh_token(
 /// # Errors
 /// When the caller is not an operator, or storage fails.
 pub fn has_refresh_token(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     digest: &[u8; 32],
     caller: &Caller,

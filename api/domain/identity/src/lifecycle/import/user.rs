@@ -112,7 +112,7 @@ pub fn create_user(
 /// # Errors
 /// When the caller lacks the permission, or storage fails.
 pub fn diff_user(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     imported: &ImportedUser,
     entry: LedgerEntry,

@@ -89,7 +89,7 @@ impl UniqueIndex for InvitationLinkByToken {}
 /// # Errors
 /// When storage fails.
 pub fn find_by_token(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     token: &TokenHash,
 ) -> Result<Option<StoredRecord<InvitationLinks>>, AbortError> {
@@ -104,7 +104,7 @@ pub fn find_by_token(
 /// # Errors
 /// When storage fails.
 pub fn get(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: InvitationId,
 ) -> Result<Option<StoredRecord<InvitationLinks>>, AbortError> {

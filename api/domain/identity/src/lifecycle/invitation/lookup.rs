@@ -12,7 +12,7 @@ use crate::restore;
 /// # Errors
 /// When storage fails.
 pub fn find_by_token(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     token: &TokenHash,
 ) -> Result<Option<StoredRecord<Invitations>>, AbortError> {
@@ -30,7 +30,7 @@ pub fn find_by_token(
 /// # Errors
 /// When storage fails.
 pub fn get(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: InvitationId,
 ) -> Result<Option<StoredRecord<Invitations>>, AbortError> {

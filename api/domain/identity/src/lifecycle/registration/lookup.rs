@@ -11,7 +11,7 @@ use crate::ids::{RealmId, RequestId, UserId};
 use crate::opaque_token::TokenHash;
 use crate::users::user::email_key;
 
-fn is_available(read: &impl Read) -> bool {
+fn is_available(read: &dyn Read) -> bool {
     read.level() >= RegistrationRequests::SINCE
 }
 
@@ -20,7 +20,7 @@ fn is_available(read: &impl Read) -> bool {
 /// # Errors
 /// When storage fails.
 pub fn get(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: RequestId,
 ) -> Result<Option<StoredRecord<RegistrationRequests>>, AbortError> {
@@ -32,7 +32,7 @@ pub fn get(
 /// # Errors
 /// When storage fails.
 pub fn find_by_link(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     token: &TokenHash,
 ) -> Result<Option<StoredRecord<RegistrationRequests>>, AbortError> {
@@ -47,7 +47,7 @@ pub fn find_by_link(
 /// # Errors
 /// When storage fails.
 pub fn list_by_email(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     email: &str,
 ) -> Result<Vec<StoredRecord<RegistrationRequests>>, AbortError> {
@@ -65,7 +65,7 @@ pub fn list_by_email(
 /// # Errors
 /// When storage fails.
 pub fn list_by_account(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     account: UserId,
 ) -> Result<Vec<StoredRecord<RegistrationRequests>>, AbortError> {

@@ -20,10 +20,10 @@ pub struct KeyRing {
     pub(super) changed_ms: u64,
 }
 
-fn open<T: Table<Row = KeyRingRecord>>(read: &impl Read, key: &T::Key) -> Result<Option<KeyRing>, AbortError> {
+fn open<T: Table<Row = KeyRingRecord>>(read: &dyn Read, key: &T::Key) -> Result<Option<KeyRing>, AbortError> {
     let stored = if read.level() < T::SINCE { None } else { read.get::<T>(key)? };
     let Some(row) = stored.map(|stored| stored.row) else { return Ok(None) };
-    let unseal = |sealed| read.open::<T>(key, &SealedValue(sealed));
+    let unseal = |sealed| read.unseal::<T>(key, &SealedValue(sealed));
     Ok(Some(KeyRing {
         active: unseal(row.sealed_active)?,
         standby: Some(row.sealed_standby).filter(|sealed| !sealed.is_empty()).map(unseal).transpose()?,
@@ -46,10 +46,10 @@ fn seal<T: Table<Row = KeyRingRecord>>(tx: &mut Tx<'_>, key: T::Key, ring: &KeyR
 }
 
 /// Returns a source's `saml_key`, which may hold two key pairs.
-fn open_setting(read: &impl Read, realm: &RealmId, source: &SourceId) -> Result<Option<PrivateKey>, AbortError> {
+fn open_setting(read: &dyn Read, realm: &RealmId, source: &SourceId) -> Result<Option<PrivateKey>, AbortError> {
     let Some(mut stored) = identity_source::get(read, realm, source)? else { return Ok(None) };
     let sealed = stored.row.secrets.remove(SAML_KEY.name);
-    sealed.map(|sealed| read.open::<IdentitySources>(&stored.key, &SealedValue(sealed))).transpose()
+    sealed.map(|sealed| read.unseal::<IdentitySources>(&stored.key, &SealedValue(sealed))).transpose()
 }
 
 pub(super) fn parse_certificates(pem: &[u8]) -> Vec<Vec<u8>> {
@@ -73,7 +73,7 @@ impl KeyRing {
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
-    pub fn load(read: &impl Read, realm: &RealmId, entity: &FederationEntity) -> Result<Option<Self>, AbortError> {
+    pub fn load(read: &dyn Read, realm: &RealmId, entity: &FederationEntity) -> Result<Option<Self>, AbortError> {
         let source = match entity {
             FederationEntity::SamlIdp => return open::<SamlKeys>(read, realm),
             FederationEntity::OpenIdFederation => return open::<FederationKeys>(read, realm),
@@ -91,7 +91,7 @@ impl KeyRing {
     /// # Errors
     /// When storage fails.
     pub fn load_sp_revision(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         source: &SourceId,
     ) -> Result<Option<Revision>, AbortError> {
@@ -105,11 +105,7 @@ impl KeyRing {
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
-    pub fn load_expiry(
-        read: &impl Read,
-        realm: &RealmId,
-        entity: &FederationEntity,
-    ) -> Result<Option<u64>, AbortError> {
+    pub fn load_expiry(read: &dyn Read, realm: &RealmId, entity: &FederationEntity) -> Result<Option<u64>, AbortError> {
         let pem = match entity {
             FederationEntity::SamlSp(source) => match open::<SamlSpKeys>(read, &(realm.clone(), source.clone()))? {
                 Some(ring) => Some(ring.active),

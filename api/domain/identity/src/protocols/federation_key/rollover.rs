@@ -67,7 +67,7 @@ type RolloverResult = TxResult<Vec<FederationKeyView>, KeyRolloverError>;
 /// # Errors
 /// When the caller lacks permission, or storage fails.
 pub fn authorize_new_key(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     entity: &FederationEntity,
     is_supplied: bool,
@@ -153,7 +153,7 @@ pub fn add_key(
 /// Splits the standby key off an entity's keys. Without an ID, the key must be in the state that the step expects, so
 /// that a repeated or premature command cannot undo the rollover.
 fn take_standby(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     entity: &FederationEntity,
     key_id: Option<&str>,

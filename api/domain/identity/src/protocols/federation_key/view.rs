@@ -89,7 +89,7 @@ impl KeyRing {
 /// # Errors
 /// When the caller lacks permission, storage fails, or this node is sealed.
 pub fn list_keys(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     entity: &FederationEntity,
     caller: &Caller,
@@ -103,7 +103,7 @@ pub fn list_keys(
 /// # Errors
 /// When storage fails, or this node is sealed.
 pub fn find_active_key(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     entity: &FederationEntity,
 ) -> Result<Option<FederationKeyView>, AbortError> {

@@ -38,7 +38,7 @@ pub struct AdmittedRequest {
 /// # Errors
 /// Inner error: see [`ForwardAuthDenial`]. Outer error: when storage fails, or this node is sealed.
 pub fn check(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     target: &ProtectedOrigin,
     cookie: Option<&str>,
@@ -63,7 +63,7 @@ pub fn check(
 /// # Errors
 /// When storage fails, or this node is sealed.
 pub fn find_cookie_user(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     target: &ProtectedOrigin,
     cookie: &str,
@@ -76,7 +76,7 @@ pub fn find_cookie_user(
 /// # Errors
 /// When storage fails.
 pub fn preview_denial(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     client: &StoredRecord<Clients>,
     user: UserId,
@@ -89,7 +89,7 @@ pub fn preview_denial(
 }
 
 fn check_client(
-    read: &impl Read,
+    read: &dyn Read,
     client: &StoredRecord<Clients>,
     target: &ProtectedOrigin,
 ) -> Result<Result<(), ForwardAuthDenial>, AbortError> {
@@ -101,7 +101,7 @@ fn check_client(
 
 /// Runs the admission pipeline for a cookie that belongs to `target`.
 pub(super) fn admit(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     target: &ProtectedOrigin,
     content: &CookieContent,

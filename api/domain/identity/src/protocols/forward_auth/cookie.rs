@@ -55,7 +55,7 @@ pub(super) struct CookieContent {
 impl CookieContent {
     pub(super) fn encrypt(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         target: &ProtectedOrigin,
         nonce: [u8; 12],
@@ -72,7 +72,7 @@ impl CookieContent {
     }
 
     pub(super) fn decrypt(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         target: &ProtectedOrigin,
         text: &str,

@@ -15,7 +15,7 @@ const LIFETIME_MS: u64 = 10 * 60 * 1000;
 /// # Errors
 /// When storage fails, or this node is sealed.
 pub fn encrypt_denial_message(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     message: &str,
     nonce: [u8; 12],
@@ -28,7 +28,7 @@ pub fn encrypt_denial_message(
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn decrypt_denial_message(read: &impl Read, realm: &RealmId, text: &str) -> Result<Option<String>, AbortError> {
+pub fn decrypt_denial_message(read: &dyn Read, realm: &RealmId, text: &str) -> Result<Option<String>, AbortError> {
     let payload = continuation::decrypt(read, realm, ContinuationKind::DenialMessage, &[], text)?.unwrap_or_default();
     let current = payload.split_first_chunk().filter(|(expiry, _)| read.now().0 < u64::from_be_bytes(**expiry));
     Ok(current.and_then(|(_, message)| String::from_utf8(message.to_vec()).ok()))

@@ -71,7 +71,7 @@ pub fn authorization_url(issuer: &str, target: &ProtectedOrigin, path: &[u8], ve
 /// # Errors
 /// When storage fails.
 pub fn find_code_parties(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     code: &str,
 ) -> Result<Option<(ClientId, UserId)>, AbortError> {

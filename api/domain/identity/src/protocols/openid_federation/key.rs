@@ -63,7 +63,7 @@ impl EntityKey {
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn load_keys(read: &impl Read, realm: &RealmId) -> Result<Vec<EntityKey>, AbortError> {
+pub fn load_keys(read: &dyn Read, realm: &RealmId) -> Result<Vec<EntityKey>, AbortError> {
     let ring = KeyRing::load(read, realm, &FederationEntity::OpenIdFederation)?;
     let keys = ring.into_iter().flat_map(|ring| [ring.active].into_iter().chain(ring.standby));
     keys.map(|pkcs8| EntityKey::parse(&pkcs8).ok_or_else(|| AbortError::corrupt("key for OpenID Federation"))).collect()

@@ -1,6 +1,6 @@
 //! Redeems a code for the content of a SAML assertion.
 
-use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
+use raft_store_core::{AbortError, StoredRecord, Tx, TxDecision};
 use woad_saml::{AssertionContent, FailureStatus};
 
 use super::attributes::{build_attributes, build_name_id};

@@ -31,7 +31,7 @@ const MAX_ROUND_BYTES: usize = 2800;
 /// each session and application. The session can thus be found without a cookie, and the index reveals nothing about
 /// the user.
 pub(super) fn build_session_index(
-    read: &impl Read,
+    read: &dyn Read,
     user_key: &(RealmId, UserId),
     client: &str,
     sid: &str,
@@ -44,7 +44,7 @@ fn session_sector(client: &str, sid: &str) -> String {
     format!("saml {client} {sid}")
 }
 
-fn find_client(read: &impl Read, realm: &RealmId, client: &str) -> Result<Option<StoredRecord<Clients>>, AbortError> {
+fn find_client(read: &dyn Read, realm: &RealmId, client: &str) -> Result<Option<StoredRecord<Clients>>, AbortError> {
     ClientId::parse(client).map_or(Ok(None), |id| client::get(read, realm, &id))
 }
 
@@ -54,7 +54,7 @@ fn find_client(read: &impl Read, realm: &RealmId, client: &str) -> Result<Option
 /// # Errors
 /// When storage fails, or this node is sealed.
 pub fn build_soap_request(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &str,
     logout: &LogoutContent,
     random: [u8; 16],
@@ -106,7 +106,7 @@ pub enum LogoutStep {
 
 impl LogoutRound {
     fn build(
-        read: &impl Read,
+        read: &dyn Read,
         user_key: &(RealmId, UserId),
         sid: &str,
         destination: LogoutDestination,
@@ -137,7 +137,7 @@ impl LogoutRound {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn for_ending_session(read: &impl Read, session: &LiveSession, next: &str) -> Result<Option<Self>, AbortError> {
+    pub fn for_ending_session(read: &dyn Read, session: &LiveSession, next: &str) -> Result<Option<Self>, AbortError> {
         let round = Self::build(read, &session.user().key, &session.sid(), LogoutDestination::At(next.to_owned()))?;
         Ok((!round.remaining_clients.is_empty()).then_some(round))
     }
@@ -150,7 +150,7 @@ impl LogoutRound {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn to_continuation(&self, read: &impl Read, realm: &RealmId) -> Result<String, AbortError> {
+    pub fn to_continuation(&self, read: &dyn Read, realm: &RealmId) -> Result<String, AbortError> {
         continuation::sign(read, realm, ContinuationKind::SamlLogouts, &self.to_bytes())
     }
 
@@ -158,7 +158,7 @@ impl LogoutRound {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn from_continuation(read: &impl Read, realm: &RealmId, text: &str) -> Result<Option<Self>, AbortError> {
+    pub fn from_continuation(read: &dyn Read, realm: &RealmId, text: &str) -> Result<Option<Self>, AbortError> {
         let verified = continuation::verify(read, realm, ContinuationKind::SamlLogouts, text, REQUEST_LIFETIME)?;
         Ok(verified.and_then(|verified| serde_json::from_slice(&verified.payload).ok()))
     }
@@ -169,7 +169,7 @@ impl LogoutRound {
     /// When storage fails.
     pub fn next_step(
         mut self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         idp: &LocalIdp,
         id: &str,
@@ -198,7 +198,7 @@ impl LogoutRound {
 
 /// Finds the session that a request identifies by its first session index or, without one, the browser's session.
 fn find_target_session(
-    read: &impl Read,
+    read: &dyn Read,
     (realm, client): &(RealmId, ClientId),
     request: &LogoutRequest,
     browser_session: Option<&LiveSession>,

@@ -17,7 +17,7 @@ pub(super) fn endpoint_url_for(realm: &Realm, path: &str) -> String {
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn load_provider(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Option<LocalIdp>, AbortError> {
+pub fn load_provider(read: &dyn Read, realm: &StoredRecord<Realms>) -> Result<Option<LocalIdp>, AbortError> {
     let Some(ring) = KeyRing::load(read, &realm.key, &FederationEntity::SamlIdp)? else { return Ok(None) };
     let [entity_id, sign_in_url, logout_url] =
         [METADATA_PATH, SSO_PATH, LOGOUT_PATH].map(|path| endpoint_url_for(&realm.row, path));
@@ -28,7 +28,7 @@ pub fn load_provider(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<O
 ///
 /// # Errors
 /// When storage fails.
-pub fn render_metadata(read: &impl Read, realm: &StoredRecord<Realms>, idp: &LocalIdp) -> Result<String, AbortError> {
+pub fn render_metadata(read: &dyn Read, realm: &StoredRecord<Realms>, idp: &LocalIdp) -> Result<String, AbortError> {
     let info = entity_info::load(read, realm, &realm.row.saml_idp_categories)?;
     Ok(idp.render_metadata(&info, realm.row.affiliation_scope()))
 }

@@ -86,7 +86,7 @@ impl PendingSamlRequest {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn from_state(read: &impl Read, realm: &RealmId, state: &str) -> Result<Option<Self>, AbortError> {
+    pub fn from_state(read: &dyn Read, realm: &RealmId, state: &str) -> Result<Option<Self>, AbortError> {
         let Some(verified) = continuation::verify(read, realm, ContinuationKind::SamlRequest, state, REQUEST_LIFETIME)?
         else {
             return Ok(None);
@@ -130,7 +130,7 @@ impl PendingSamlRequest {
 
 /// Finds the client that a message claims to be from.
 pub(super) fn find_sender(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     received: &ReceivedMessage,
 ) -> Result<Result<StoredRecord<Clients>, SamlRequestError>, AbortError> {
@@ -143,7 +143,7 @@ pub(super) fn find_sender(
 }
 
 fn build_authorization_url(
-    read: &impl Read,
+    read: &dyn Read,
     client: &StoredRecord<Clients>,
     settings: &SamlSettings,
     request: VerifiedAuthnRequest,
@@ -189,7 +189,7 @@ fn build_authorization_url(
 /// # Errors
 /// Inner error: see [`SamlRequestError`]. Outer error: when storage fails.
 pub fn begin_login(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     received: &ReceivedMessage,
 ) -> Result<Result<String, SamlRequestError>, AbortError> {
@@ -214,7 +214,7 @@ pub fn begin_login(
 /// # Errors
 /// When storage fails.
 pub fn begin_idp_initiated_login(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: &ClientId,
     relay_state: &str,

@@ -96,7 +96,7 @@ pub(super) const fn to_authentication(user: UserId) -> UserAuthentication<'stati
 /// # Errors
 /// When storage fails.
 pub fn find_pending_hooks(
-    read: &impl Read,
+    read: &dyn Read,
     vo: &StoredRecord<Vos>,
     certificate: &CertificateIdentity,
     resolved: &Result<VomsAttributes, VomsDenial>,
@@ -124,7 +124,7 @@ pub fn find_pending_hooks(
 /// # Errors
 /// Returns [`VomsDenial`] as the inner error, and the outer error when storage fails.
 pub fn resolve_attributes(
-    read: &impl Read,
+    read: &dyn Read,
     vo: &StoredRecord<Vos>,
     certificate: &CertificateIdentity,
     request: &FqanRequest,

@@ -20,7 +20,7 @@ pub struct GroupExplanation {
 
 /// Explains a user's current groups in a VO, sorted by full name.
 pub(crate) fn explain(
-    read: &impl Read,
+    read: &dyn Read,
     vo: &StoredRecord<Vos>,
     user: UserId,
 ) -> Result<Vec<GroupExplanation>, AbortError> {

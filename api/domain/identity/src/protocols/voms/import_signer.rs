@@ -103,7 +103,7 @@ type MatchedSigner = (AttributeCertificateSigner, Option<StoredRecord<VoSigners>
 /// Builds the signer from the files. Also returns the stored signer whose key matched, or `None` if the key came with
 /// the files.
 fn match_signer(
-    read: &impl Read,
+    read: &dyn Read,
     vo: &StoredRecord<Vos>,
     files: &SignerFiles,
 ) -> Result<Result<MatchedSigner, VoError>, AbortError> {

@@ -61,7 +61,7 @@ use crate::ids::{RealmId, VoName};
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, name: &VoName) -> Result<Option<StoredRecord<Vos>>, AbortError> {
+pub fn get(read: &dyn Read, realm: &RealmId, name: &VoName) -> Result<Option<StoredRecord<Vos>>, AbortError> {
     read.get::<Vos>(&(realm.clone(), name.clone()))
 }
 
@@ -70,7 +70,7 @@ pub fn get(read: &impl Read, realm: &RealmId, name: &VoName) -> Result<Option<St
 /// # Errors
 /// When storage fails.
 pub fn find_ignoring_case(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     name: &str,
 ) -> Result<Option<StoredRecord<Vos>>, AbortError> {
@@ -81,7 +81,7 @@ pub fn find_ignoring_case(
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_by_name(read: &impl Read, name: &VoName) -> Result<Option<StoredRecord<Vos>>, AbortError> {
+pub fn find_by_name(read: &dyn Read, name: &VoName) -> Result<Option<StoredRecord<Vos>>, AbortError> {
     read.find::<VoByName>(name)
 }
 
@@ -89,7 +89,7 @@ pub fn find_by_name(read: &impl Read, name: &VoName) -> Result<Option<StoredReco
 ///
 /// # Errors
 /// When storage fails.
-pub fn list(read: &impl Read) -> Result<Vec<StoredRecord<Vos>>, AbortError> {
+pub fn list(read: &dyn Read) -> Result<Vec<StoredRecord<Vos>>, AbortError> {
     // The record set `AllVos` cannot be read below the cluster level `Vos::SINCE`, where no VO can exist.
     if read.level() < Vos::SINCE { Ok(Vec::new()) } else { read.all::<AllVos>(&()) }
 }

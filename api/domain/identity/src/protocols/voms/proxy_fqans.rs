@@ -39,7 +39,7 @@ fn belongs_to_vo(certificate: &AttributeCertificate<'_>, vo: &VoName) -> bool {
 /// Returns the full names of a user's current groups that are in `held_fqans`. If a VO has extendable proxies, any of its
 /// FQANs in `held_fqans` allows all of its groups.
 pub(crate) fn groups_in_proxy(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: UserId,
     held_fqans: &BTreeSet<Fqan>,
@@ -54,7 +54,7 @@ pub(crate) fn groups_in_proxy(
 }
 
 fn is_in_proxy(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     group: &EffectiveGroup,
     held_fqans: &BTreeSet<Fqan>,

@@ -9,7 +9,7 @@ use crate::ids::{RealmId, VoName};
 /// Gives the VOs of a realm their signers from the last state. Returns the VOs whose signers changed.
 pub(crate) fn copy_latest_signers(
     tx: &mut Tx<'_>,
-    last: &impl Read,
+    last: &dyn Read,
     realm: &RealmId,
 ) -> Result<Vec<VoName>, AbortError> {
     let mut changed = Vec::new();

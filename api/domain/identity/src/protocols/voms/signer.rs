@@ -16,7 +16,7 @@ use crate::ids::{RealmId, VoName};
 /// # Errors
 /// When storage fails.
 pub fn get_signer(
-    read: &impl Read,
+    read: &dyn Read,
     vo: &StoredRecord<Vos>,
     slot: SignerSlot,
 ) -> Result<Option<StoredRecord<VoSigners>>, AbortError> {
@@ -24,14 +24,14 @@ pub fn get_signer(
 }
 
 /// Unseals a signer's private key.
-pub(super) fn unseal_key(read: &impl Read, stored: &StoredRecord<VoSigners>) -> Result<SigningKey, AbortError> {
-    let key = read.open::<VoSigners>(&stored.key, &SealedValue(stored.row.private_key.clone()))?;
+pub(super) fn unseal_key(read: &dyn Read, stored: &StoredRecord<VoSigners>) -> Result<SigningKey, AbortError> {
+    let key = read.unseal::<VoSigners>(&stored.key, &SealedValue(stored.row.private_key.clone()))?;
     SigningKey::from_pkcs8(&key).map_err(|_| AbortError::corrupt("key of a VO"))
 }
 
 /// Loads a signer that has its certificate.
 pub(super) fn load_signer(
-    read: &impl Read,
+    read: &dyn Read,
     stored: &StoredRecord<VoSigners>,
 ) -> Result<AttributeCertificateSigner, AbortError> {
     AttributeCertificateSigner::from_der(stored.row.certificates.clone(), unseal_key(read, stored)?)
@@ -69,7 +69,7 @@ impl SignerCache {
     /// When storage fails, or this node is sealed.
     pub fn current(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         vo: &StoredRecord<Vos>,
     ) -> Result<Option<Arc<AttributeCertificateSigner>>, AbortError> {
         let Some(stored) = get_signer(read, vo, SignerSlot::Current)? else { return Ok(None) };

@@ -75,18 +75,18 @@ fn to_error(stored: &StoredRecord<Realms>) -> Option<RealmDeletionError> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_deletion_error(read: &impl Read, id: &RealmId) -> Result<Option<RealmDeletionError>, AbortError> {
+pub fn find_deletion_error(read: &dyn Read, id: &RealmId) -> Result<Option<RealmDeletionError>, AbortError> {
     Ok(read.get::<Realms>(id)?.as_ref().and_then(to_error))
 }
 
 /// Returns whether a realm is deleted or being restored, for a check of credentials that has no other reason to read the
 /// realm.
-pub(crate) fn is_out_of_service(read: &impl Read, id: &RealmId) -> Result<bool, AbortError> {
+pub(crate) fn is_out_of_service(read: &dyn Read, id: &RealmId) -> Result<bool, AbortError> {
     Ok(find_deletion_error(read, id)?.is_some())
 }
 
 /// Returns a deleted realm that holds one of these host names.
-pub(super) fn find_deleted_by_host(read: &impl Read, hosts: &[String]) -> Result<Option<RealmId>, AbortError> {
+pub(super) fn find_deleted_by_host(read: &dyn Read, hosts: &[String]) -> Result<Option<RealmId>, AbortError> {
     for host in hosts {
         if let Some(holder) = read.find::<RealmByHost>(host)?.filter(|holder| holder.row.deletion.is_some()) {
             return Ok(Some(holder.key));

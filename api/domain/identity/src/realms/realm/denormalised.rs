@@ -1,6 +1,6 @@
 //! Values of clients and scopes that are copied into the realm's record, so that a token request reads one record.
 
-use raft_store_core::{AbortError, Read, Tx};
+use raft_store_core::{AbortError, Tx};
 
 use super::record::{Realm, Realms};
 use crate::clients::client::IdTokenAlg;

@@ -1,6 +1,6 @@
 //! Records in the realm which extension points it uses, so that requests read nothing for the others.
 
-use raft_store_core::{AbortError, Read as _, Tx};
+use raft_store_core::{AbortError, Tx};
 
 use super::record::{Realm, Realms};
 use crate::ids::RealmId;

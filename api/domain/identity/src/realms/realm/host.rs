@@ -30,7 +30,11 @@ impl HostName {
         if !bracketed && (!name.bytes().all(is_host_byte) || name.split('.').any(is_invalid_label)) {
             return Err(InvalidHostError);
         }
-        let host = Host::parse(name).map_err(|_| InvalidHostError)?.to_string();
+        let host = if !bracketed && is_plain_name(name) {
+            name.to_owned()
+        } else {
+            Host::parse(name).map_err(|_| InvalidHostError)?.to_string()
+        };
         // The parser reads `0x7f.1` as an IP address, so require that a name is unchanged by parsing.
         if !bracketed && host != name {
             return Err(InvalidHostError);
@@ -53,6 +57,13 @@ impl HostName {
     pub fn as_str(&self) -> &str {
         &self.0
     }
+}
+
+/// Returns whether a name with valid labels is certainly neither an IPv4 address nor internationalised. The URL parser,
+/// which is slow enough to matter for every request, would return it unchanged.
+fn is_plain_name(name: &str) -> bool {
+    let last_label = name.rsplit('.').next().unwrap_or_default();
+    !last_label.starts_with(|first: char| first.is_ascii_digit()) && !name.contains("xn--")
 }
 
 fn is_invalid_label(label: &str) -> bool {
@@ -148,6 +159,15 @@ mod tests {
                 let url = url::Url::parse(&format!("https://{text}/")).unwrap();
                 let port = url.port().map_or_else(String::new, |port| format!(":{port}"));
                 prop_assert_eq!(format!("{}{port}", url.host_str().unwrap()), host.as_str());
+            }
+        }
+    }
+
+    proptest::proptest! {
+        #[test]
+        fn url_parser_leaves_a_plain_name_unchanged(name in "([abfnx019-]{1,6}\\.){0,3}(xn--|0x|[abfnx019-]){1,5}") {
+            if is_plain_name(&name) && !name.split('.').any(is_invalid_label) {
+                proptest::prop_assert_eq!(Host::parse(&name), Ok(Host::Domain(name)));
             }
         }
     }

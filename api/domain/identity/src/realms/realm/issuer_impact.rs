@@ -1,6 +1,6 @@
 //! Lists what a change of the issuer would break in a realm, and what would have to be updated.
 
-use raft_store_core::{AbortError, Read as _, StoredRecord, View};
+use raft_store_core::{AbortError, StoredRecord, View};
 use woad_settings::source_setting::SourceKind;
 
 use super::record::{Realm, Realms};

@@ -68,7 +68,7 @@ impl Table for Logos {
 ///
 /// # Errors
 /// When storage fails.
-pub fn get_logo(read: &impl Read, realm: &RealmId) -> Result<Option<StoredRecord<Logos>>, AbortError> {
+pub fn get_logo(read: &dyn Read, realm: &RealmId) -> Result<Option<StoredRecord<Logos>>, AbortError> {
     read.get::<Logos>(realm)
 }
 

@@ -38,7 +38,9 @@ mod tests;
 #[cfg(test)]
 mod update_test;
 
-use raft_store_core::{AbortError, Read, StoredRecord};
+use std::sync::Arc;
+
+use raft_store_core::{AbortError, Read, StoredRecord, View};
 
 pub use client_registration_policy::ClientRegistrationPolicy;
 pub use colour::Colour;
@@ -78,17 +80,40 @@ pub(crate) use denormalised::{
 };
 
 use crate::ids::RealmId;
+use crate::query_cache::{CachedResult, QueryCache, size};
 
 /// Returns the realm with this ID, unless it is deleted or being restored.
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, id: &RealmId) -> Result<Option<StoredRecord<Realms>>, AbortError> {
+pub fn get(read: &dyn Read, id: &RealmId) -> Result<Option<StoredRecord<Realms>>, AbortError> {
     Ok(read.get::<Realms>(id)?.filter(is_in_service))
 }
 
+/// The result of [`get`], in the query cache.
+struct CachedRealm(Arc<StoredRecord<Realms>>);
+
+impl CachedResult for CachedRealm {
+    fn estimated_bytes(&self) -> usize {
+        size::of_record(&self.0)
+    }
+}
+
+/// Like [`get`], but does not decode the record again while it is unchanged.
+///
+/// # Errors
+/// When storage fails.
+pub fn get_cached(
+    view: &View<'_>,
+    cache: &QueryCache,
+    id: &RealmId,
+) -> Result<Option<Arc<StoredRecord<Realms>>>, AbortError> {
+    let cached = cache.get_or_run(view, id, |view| Ok(get(view, id)?.map(Arc::new).map(CachedRealm).ok_or(())))?;
+    Ok(cached.ok().map(|realm| Arc::clone(&realm.0)))
+}
+
 /// Like [`get`], but also returns a realm that is out of service with all its data.
-pub(crate) fn get_recoverable(read: &impl Read, id: &RealmId) -> Result<Option<StoredRecord<Realms>>, AbortError> {
+pub(crate) fn get_recoverable(read: &dyn Read, id: &RealmId) -> Result<Option<StoredRecord<Realms>>, AbortError> {
     Ok(read.get::<Realms>(id)?.filter(|realm| !realm.row.is_incomplete()))
 }
 
@@ -96,7 +121,7 @@ pub(crate) fn get_recoverable(read: &impl Read, id: &RealmId) -> Result<Option<S
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_by_host(read: &impl Read, host: &HostName) -> Result<Option<StoredRecord<Realms>>, AbortError> {
+pub fn find_by_host(read: &dyn Read, host: &HostName) -> Result<Option<StoredRecord<Realms>>, AbortError> {
     Ok(read.find::<RealmByHost>(&host.as_str().to_owned())?.filter(is_in_service))
 }
 
@@ -104,7 +129,7 @@ pub fn find_by_host(read: &impl Read, host: &HostName) -> Result<Option<StoredRe
 ///
 /// # Errors
 /// When storage fails.
-pub fn list(read: &impl Read) -> Result<Vec<StoredRecord<Realms>>, AbortError> {
+pub fn list(read: &dyn Read) -> Result<Vec<StoredRecord<Realms>>, AbortError> {
     Ok(read.all::<AllRealms>(&())?.into_iter().filter(is_in_service).collect())
 }
 
@@ -112,7 +137,7 @@ pub fn list(read: &impl Read) -> Result<Vec<StoredRecord<Realms>>, AbortError> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_recoverable(read: &impl Read) -> Result<Vec<StoredRecord<Realms>>, AbortError> {
+pub fn list_recoverable(read: &dyn Read) -> Result<Vec<StoredRecord<Realms>>, AbortError> {
     Ok(read.all::<AllRealms>(&())?.into_iter().filter(|realm| !realm.row.is_incomplete()).collect())
 }
 
@@ -120,7 +145,7 @@ pub fn list_recoverable(read: &impl Read) -> Result<Vec<StoredRecord<Realms>>, A
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_deleted(read: &impl Read) -> Result<Vec<StoredRecord<Realms>>, AbortError> {
+pub fn list_deleted(read: &dyn Read) -> Result<Vec<StoredRecord<Realms>>, AbortError> {
     Ok(list_out_of_service(read)?.into_iter().filter(|realm| !realm.row.is_restoring()).collect())
 }
 
@@ -128,7 +153,7 @@ pub fn list_deleted(read: &impl Read) -> Result<Vec<StoredRecord<Realms>>, Abort
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_out_of_service(read: &impl Read) -> Result<Vec<StoredRecord<Realms>>, AbortError> {
+pub fn list_out_of_service(read: &dyn Read) -> Result<Vec<StoredRecord<Realms>>, AbortError> {
     Ok(read.all::<AllRealms>(&())?.into_iter().filter(|realm| !is_in_service(realm)).collect())
 }
 

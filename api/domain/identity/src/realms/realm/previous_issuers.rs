@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use jsonwebtoken::dangerous::insecure_decode_claims;
-use raft_store_core::Timestamp;
+use raft_store_core::{Read, Timestamp};
 use serde::Deserialize;
 
 use super::host::HostName;
@@ -29,6 +29,14 @@ impl Realm {
     pub fn accepted_issuers(&self, now: Timestamp) -> impl Iterator<Item = &str> {
         let previous = self.previous_issuers.iter().filter(move |previous| previous.is_accepted(now));
         std::iter::once(self.issuer.as_str()).chain(previous.map(|previous| previous.issuer.as_str()))
+    }
+
+    /// Returns the earliest time at which the same issuers were accepted as are now. A query that uses it in place of
+    /// the current time can be cached until the next issuer expires.
+    #[must_use]
+    pub fn issuer_check_time(&self, read: &dyn Read) -> Timestamp {
+        let ends = self.previous_issuers.iter().map(|previous| Timestamp(previous.accepted_until_ms));
+        ends.filter(|end| read.has_passed(*end)).max().unwrap_or(Timestamp(0))
     }
 
     /// Returns the current issuer and all previous ones in the record, whether or not they are still accepted.

@@ -100,7 +100,7 @@ impl Realm {
 ///
 /// # Errors
 /// When storage fails.
-pub fn token_revision(read: &impl Read, id: &RealmId) -> Result<u64, AbortError> {
+pub fn token_revision(read: &dyn Read, id: &RealmId) -> Result<u64, AbortError> {
     Ok(read.get::<Realms>(id)?.map_or(read.revision().0, |realm| realm.row.to_token_revision(read.revision())))
 }
 
@@ -108,7 +108,7 @@ pub fn token_revision(read: &impl Read, id: &RealmId) -> Result<u64, AbortError>
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_host_restoring(read: &impl Read, host: &HostName) -> Result<bool, AbortError> {
+pub fn is_host_restoring(read: &dyn Read, host: &HostName) -> Result<bool, AbortError> {
     let holder = read.find::<RealmByHost>(&host.as_str().to_owned())?;
     Ok(holder.is_some_and(|holder| holder.row.is_restoring() && holder.row.deletion.is_none()))
 }

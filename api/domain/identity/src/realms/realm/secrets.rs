@@ -44,7 +44,7 @@ pub(crate) fn store(tx: &mut Tx<'_>, realm: &RealmId, client_secret_key: &[u8]) 
     Ok(())
 }
 
-pub(crate) fn load_client_secret_key(read: &impl Read, realm: &RealmId) -> Result<Zeroizing<Vec<u8>>, AbortError> {
+pub(crate) fn load_client_secret_key(read: &dyn Read, realm: &RealmId) -> Result<Zeroizing<Vec<u8>>, AbortError> {
     let stored = read.get::<RealmSecrets>(realm)?.ok_or_else(|| AbortError::corrupt("realm without secrets"))?;
-    read.open::<RealmSecrets>(realm, &SealedValue(stored.row.client_secret_key))
+    read.unseal::<RealmSecrets>(realm, &SealedValue(stored.row.client_secret_key))
 }

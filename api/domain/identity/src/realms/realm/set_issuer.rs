@@ -129,7 +129,7 @@ pub fn retire_issuer(tx: &mut Tx<'_>, id: &RealmId, issuer: &str, caller: &Calle
 
 /// Validates a change, and returns the realm's record after it. The first previous issuer is the one being replaced.
 pub(super) fn build_row(
-    read: &impl Read,
+    read: &dyn Read,
     stored: &StoredRecord<Realms>,
     change: &IssuerChange,
     caller: &Caller,
@@ -172,7 +172,7 @@ pub(super) fn build_row(
 }
 
 fn find_error(
-    read: &impl Read,
+    read: &dyn Read,
     stored: &StoredRecord<Realms>,
     change: &IssuerChange,
     caller: &Caller,

@@ -13,7 +13,7 @@ use crate::users::user::{self, User, UserNotBefore, UserStatus, Users, is_active
 /// Returns whether anything changed.
 pub(super) fn reapply(
     tx: &mut Tx<'_>,
-    last: Option<&impl Read>,
+    last: Option<&dyn Read>,
     realm: &RealmId,
     id: UserId,
     revocation: &Revocation,
@@ -71,7 +71,7 @@ pub(super) fn reapply(
 
 /// Copies a user's second factors from the last state. A user who has since been deleted keeps the factors from the
 /// restore point.
-fn copy_factors(tx: &mut Tx<'_>, last: &impl Read, key: (RealmId, UserId)) -> Result<bool, AbortError> {
+fn copy_factors(tx: &mut Tx<'_>, last: &dyn Read, key: (RealmId, UserId)) -> Result<bool, AbortError> {
     let newest = factor::get(last, &key.0, key.1)?;
     if !factor::is_available(tx)
         || user::get(last, &key.0, key.1)?.is_none()

@@ -11,8 +11,8 @@ use crate::users::app_role::{CatalogueCache, RoleCatalogues, RoleName};
 /// Returns whether a role that exists in `read` was deleted in `last`. A later role of the same name is a different
 /// role.
 pub(in crate::restore) fn is_deleted(
-    read: &impl Read,
-    last: &impl Read,
+    read: &dyn Read,
+    last: &dyn Read,
     realm: &RealmId,
     role: &RoleName,
 ) -> Result<bool, AbortError> {
@@ -25,8 +25,8 @@ pub(in crate::restore) fn is_deleted(
 
 /// Returns the roles that a role includes in `read` but no longer in `last`.
 pub(in crate::restore) fn lost_includes(
-    read: &impl Read,
-    last: &impl Read,
+    read: &dyn Read,
+    last: &dyn Read,
     realm: &RealmId,
     role: &RoleName,
 ) -> Result<Vec<String>, AbortError> {
@@ -66,7 +66,7 @@ pub(super) fn delete(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName) -> Resul
 /// Returns whether any role was removed.
 pub(super) fn remove_includes(
     tx: &mut Tx<'_>,
-    last: &impl Read,
+    last: &dyn Read,
     realm: &RealmId,
     role: &RoleName,
 ) -> Result<bool, AbortError> {
@@ -80,7 +80,7 @@ pub(super) fn remove_includes(
 }
 
 /// Returns the names of the roles that a role includes, for the audit event.
-pub(super) fn list_includes(read: &impl Read, realm: &RealmId, role: &RoleName) -> Result<Vec<String>, AbortError> {
+pub(super) fn list_includes(read: &dyn Read, realm: &RealmId, role: &RoleName) -> Result<Vec<String>, AbortError> {
     Ok(CatalogueCache::new(read, realm)
         .find_role(role)?
         .iter()

@@ -12,7 +12,7 @@ use crate::restore::revocation_kind::RevocationKind;
 /// Reapplies a revocation for a client. Returns whether anything changed.
 pub(super) fn reapply(
     tx: &mut Tx<'_>,
-    last: &impl Read,
+    last: &dyn Read,
     realm: &RealmId,
     id: &ClientId,
     revocation: &Revocation,
@@ -56,7 +56,7 @@ pub(super) fn reapply(
 
 /// Finds the reason why a restored client cannot take its credentials from the last state.
 pub(in crate::restore) fn find_credential_conflict(
-    restore_point: &impl Read,
+    restore_point: &dyn Read,
     realm: &RealmId,
     restored: &Client,
     last: &Client,

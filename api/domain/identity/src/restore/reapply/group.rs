@@ -9,8 +9,8 @@ use crate::users::{admin_role, app_role};
 /// Returns those of the given groups that the user belongs to in `read` but not in `last`, provided that one of them
 /// has a role. All other memberships are ordinary data and are rolled back.
 pub(in crate::restore) fn removals_to_reapply(
-    read: &impl Read,
-    last: &impl Read,
+    read: &dyn Read,
+    last: &dyn Read,
     realm: &RealmId,
     removal: &(UserId, Vec<GroupId>),
 ) -> Result<Vec<GroupId>, AbortError> {
@@ -21,8 +21,8 @@ pub(in crate::restore) fn removals_to_reapply(
 }
 
 fn lost_memberships(
-    read: &impl Read,
-    last: &impl Read,
+    read: &dyn Read,
+    last: &dyn Read,
     realm: &RealmId,
     (user, groups): &(UserId, Vec<GroupId>),
 ) -> Result<Vec<GroupId>, AbortError> {
@@ -41,7 +41,7 @@ fn lost_memberships(
 /// Returns whether any membership was removed.
 pub(super) fn remove_memberships(
     tx: &mut Tx<'_>,
-    last: &impl Read,
+    last: &dyn Read,
     realm: &RealmId,
     removal: &(UserId, Vec<GroupId>),
 ) -> Result<bool, AbortError> {

@@ -43,7 +43,7 @@ pub(super) use group::removals_to_reapply;
 ///
 /// # Errors
 /// When storage fails.
-pub fn reapply_revocation(tx: &mut Tx<'_>, last: &impl Read, revocation: &Revocation) -> Result<bool, AbortError> {
+pub fn reapply_revocation(tx: &mut Tx<'_>, last: &dyn Read, revocation: &Revocation) -> Result<bool, AbortError> {
     let copies_credentials = true;
     reapply_revocation_with(tx, last, revocation, copies_credentials)
 }
@@ -52,7 +52,7 @@ pub fn reapply_revocation(tx: &mut Tx<'_>, last: &impl Read, revocation: &Revoca
 /// removed, and second factors stay as they are at the restore point.
 pub(super) fn reapply_revocation_with(
     tx: &mut Tx<'_>,
-    last: &impl Read,
+    last: &dyn Read,
     revocation: &Revocation,
     copies_credentials: bool,
 ) -> Result<bool, AbortError> {
@@ -107,7 +107,7 @@ pub(super) fn reapply_revocation_with(
 
 fn reapply_in_realm(
     tx: &mut Tx<'_>,
-    last: &impl Read,
+    last: &dyn Read,
     realm: &RealmId,
     revocation: &Revocation,
     copies_credentials: bool,

@@ -10,7 +10,7 @@ use crate::ids::RealmId;
 /// issuer without keys. Returns whether anything changed.
 pub(super) fn reapply(
     tx: &mut Tx<'_>,
-    last: Option<&impl Read>,
+    last: Option<&dyn Read>,
     realm: &RealmId,
     name: &str,
 ) -> Result<bool, AbortError> {

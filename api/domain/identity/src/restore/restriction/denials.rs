@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{AbortError, Read as _, StoredRecord, View};
+use raft_store_core::{AbortError, StoredRecord, View};
 
 use crate::RecordKey;
 use crate::clients::cedar_policies::{self, POLICY_EXTENSION, PolicyFiles};

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use raft_store_core::{AbortError, Read as _, View};
+use raft_store_core::{AbortError, View};
 use serde_json::Value;
 
 use super::{AccessReduction, DELETED_HEADING, EXCLUDED_HEADING, ExtractScope, Restriction, StateComparison};

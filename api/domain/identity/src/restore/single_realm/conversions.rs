@@ -2,7 +2,7 @@
 //!
 //! A record that a marker or a restore has invalidated is not exported: with its new revision, it would be valid again.
 
-use raft_store_core::{AbortError, Read as _, Revision, View};
+use raft_store_core::{AbortError, Revision, View};
 
 use super::rule::TransferRule;
 use crate::authentication::password_reset_link::OneTimeLinks;

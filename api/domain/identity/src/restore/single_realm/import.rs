@@ -116,7 +116,7 @@ fn import_items(tx: &mut Tx<'_>, realm: &RealmId, row: &mut RealmRestore) -> Res
     let corrupt = || AbortError::corrupt("batch of a realm restore");
     let key = (realm.clone(), row.imported_batches);
     let staged = tx.get::<StagedBatches>(&key)?.ok_or_else(corrupt)?;
-    let encoded = tx.open::<StagedBatches>(&key, &SealedValue(staged.row.sealed))?;
+    let encoded = tx.unseal::<StagedBatches>(&key, &SealedValue(staged.row.sealed))?;
     let batch = Batch::decode(encoded.as_slice()).map_err(|_| corrupt())?;
     let imported = usize::try_from(row.imported_items).map_err(|_| corrupt())?;
     let mut has_markers = false;

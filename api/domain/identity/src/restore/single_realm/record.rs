@@ -142,7 +142,7 @@ pub(super) fn put(tx: &mut Tx<'_>, realm: &RealmId, row: RealmRestore) -> Result
 ///
 /// # Errors
 /// When the caller is not an operator, or storage fails.
-pub fn get_restore(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Option<RealmRestore>, AbortError> {
+pub fn get_restore(read: &dyn Read, realm: &RealmId, caller: &Caller) -> Result<Option<RealmRestore>, AbortError> {
     caller.require_operator()?;
     Ok(read.get::<RealmRestores>(realm)?.map(|stored| stored.row))
 }

@@ -88,7 +88,7 @@ impl ClientAccessRecords {
 /// # Errors
 /// When storage fails.
 pub(crate) fn list_client_access(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: UserId,
 ) -> Result<ClientAccessList, AbortError> {
@@ -141,7 +141,7 @@ pub(crate) fn list_client_access(
 
 /// Counts a client's active refresh families for a user.
 pub(super) fn count_active_families(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: UserId,
     client: &ClientId,

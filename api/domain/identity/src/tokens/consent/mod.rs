@@ -90,7 +90,7 @@ pub fn can_be_remembered(client: &Client, redirect_uri: &str) -> Result<bool, Ab
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn list(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<StoredRecord<Consents>>, AbortError> {
+pub(crate) fn list(read: &dyn Read, realm: &RealmId, user: UserId) -> Result<Vec<StoredRecord<Consents>>, AbortError> {
     read.all::<ConsentsOfUser>(&(realm.clone(), user))
 }
 
@@ -117,7 +117,7 @@ impl ConsentTarget<'_> {
 /// Returns whether remembered consent covers these scopes. Consent given to an earlier client with the same ID covers
 /// nothing.
 pub(crate) fn covers(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     target: &ConsentTarget<'_>,
     scopes: &ScopeList,

@@ -1,6 +1,6 @@
 //! Revokes a user's consent.
 
-use raft_store_core::{AbortError, Read, Tx, TxDecision};
+use raft_store_core::{AbortError, Tx, TxDecision};
 use serde_json::json;
 
 use super::access::count_active_families;

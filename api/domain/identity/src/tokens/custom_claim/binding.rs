@@ -12,7 +12,7 @@ use crate::users::group;
 /// Replaces the group names that an expression tests for by IDs, and checks that the roles that it tests for exist. The
 /// reads are guarded, so they conflict with a concurrent deletion.
 pub(crate) fn bind(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     client: Option<&ClientId>,
     text: &str,
@@ -31,7 +31,7 @@ pub(crate) fn bind(
 }
 
 /// Replaces the group IDs in a stored expression by the current names.
-pub(crate) fn unbind(read: &impl Read, realm: &RealmId, stored: &str) -> Result<String, AbortError> {
+pub(crate) fn unbind(read: &dyn Read, realm: &RealmId, stored: &str) -> Result<String, AbortError> {
     map_groups(stored, |id| Ok(settings::to_name(read.unguarded(), realm, &id)?.unwrap_or(id)))
 }
 

@@ -24,7 +24,7 @@ pub struct ClaimDefinition {
 }
 
 impl ClaimDefinition {
-    pub(super) fn from_stored(read: &impl Read, realm: &RealmId, claim: &CustomClaim) -> Result<Self, AbortError> {
+    pub(super) fn from_stored(read: &dyn Read, realm: &RealmId, claim: &CustomClaim) -> Result<Self, AbortError> {
         let destinations = ClaimDestination::ALL.into_iter().filter(|candidate| candidate.is_in(claim.destinations));
         Ok(Self {
             expression: unbind(read, realm, &claim.expression)?,

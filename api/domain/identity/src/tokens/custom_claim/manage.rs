@@ -19,7 +19,7 @@ use crate::references::ReferenceTarget;
 use crate::tokens::realm_scope;
 use crate::{TxResult, fail};
 
-fn load(read: &impl Read, realm: &RealmId, owner: &ClaimOwner) -> Result<ClaimSet, AbortError> {
+fn load(read: &dyn Read, realm: &RealmId, owner: &ClaimOwner) -> Result<ClaimSet, AbortError> {
     if read.level() < ClaimSets::SINCE {
         return Ok(ClaimSet::default());
     }
@@ -56,7 +56,7 @@ fn store(tx: &mut Tx<'_>, realm: &RealmId, owner: &ClaimOwner, set: ClaimSet) ->
 ///
 /// Any client may get any scope later, so a name that a scope defines is unique in the realm.
 fn check_new_claim(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     owner: &ClaimOwner,
     name: &str,
@@ -174,7 +174,7 @@ pub(crate) fn delete_all(tx: &mut Tx<'_>, realm: &RealmId, owner: &ClaimOwner) -
 /// # Errors
 /// When the caller may not read clients, or storage fails.
 pub fn list(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     owner: &ClaimOwner,
     caller: &Caller,
@@ -188,18 +188,18 @@ pub fn list(
 ///
 /// # Errors
 /// When the caller may not read clients, or storage fails.
-pub fn list_owners(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Vec<ClaimOwner>, AbortError> {
+pub fn list_owners(read: &dyn Read, realm: &RealmId, caller: &Caller) -> Result<Vec<ClaimOwner>, AbortError> {
     access::authorize_read(read, realm, caller, Permission::ReadClients)?;
     record::load_all(read, realm)?.iter().map(|set| ClaimOwner::from_key(&set.key)).collect()
 }
 
 /// Lists the names of the claims that are deleted with a client or scope.
-pub(crate) fn list_names(read: &impl Read, realm: &RealmId, owner: &ClaimOwner) -> Result<Vec<String>, AbortError> {
+pub(crate) fn list_names(read: &dyn Read, realm: &RealmId, owner: &ClaimOwner) -> Result<Vec<String>, AbortError> {
     Ok(load(read, realm, owner)?.claims.into_keys().collect())
 }
 
 /// Returns whether a client has a claim that only a client with Keycloak's claims may have.
-pub(crate) fn needs_keycloak_claims(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<bool, AbortError> {
+pub(crate) fn needs_keycloak_claims(read: &dyn Read, realm: &RealmId, client: &ClientId) -> Result<bool, AbortError> {
     let claims = load(read, realm, &ClaimOwner::Client(client.clone()))?.claims;
     Ok(claims
         .iter()
@@ -208,7 +208,7 @@ pub(crate) fn needs_keycloak_claims(read: &impl Read, realm: &RealmId, client: &
 
 /// Lists the groups and roles that expressions test for, each with the claim's owner and name.
 pub(crate) fn list_targets(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
 ) -> Result<Vec<(ClaimOwner, String, ReferenceTarget)>, AbortError> {
     let mut targets = Vec::new();

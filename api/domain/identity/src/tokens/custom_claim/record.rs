@@ -108,7 +108,7 @@ impl RecordSet for ClaimSetsOfKind {
     }
 }
 
-pub(super) fn load_all(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<ClaimSets>>, AbortError> {
+pub(super) fn load_all(read: &dyn Read, realm: &RealmId) -> Result<Vec<StoredRecord<ClaimSets>>, AbortError> {
     let mut sets = Vec::new();
     if read.level() >= ClaimSets::SINCE {
         for kind in [CLIENT_KIND, SCOPE_KIND] {
@@ -121,7 +121,7 @@ pub(super) fn load_all(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRe
 /// Loads the claim sets of a client's token with these scopes. Reads nothing if neither the client nor any scope of the
 /// realm has claims.
 pub(crate) fn load_applicable(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     client: &StoredRecord<Clients>,
     scopes: &ScopeList,

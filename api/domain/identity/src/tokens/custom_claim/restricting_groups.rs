@@ -11,7 +11,7 @@ use crate::ids::{GroupId, RealmId};
 
 /// Lists the groups that expressions test for, except where leaving a group plainly cannot make the expression true. A
 /// conditional is no such exception, because only the application knows which of its values grants more.
-pub(crate) fn list_restricting_groups(read: &impl Read, realm: &RealmId) -> Result<BTreeSet<GroupId>, AbortError> {
+pub(crate) fn list_restricting_groups(read: &dyn Read, realm: &RealmId) -> Result<BTreeSet<GroupId>, AbortError> {
     let mut groups = BTreeSet::new();
     for set in load_all(read, realm)? {
         for claim in set.row.claims.values().filter(|claim| !has_only_tests(&claim.expression, &["in"])) {

@@ -51,7 +51,7 @@ pub(crate) struct FirstToken {
 
 /// Authorizes the first token of a grant, with all granted scopes.
 pub(crate) fn authorize_first_token(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
     id: GrantId,

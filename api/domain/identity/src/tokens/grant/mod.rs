@@ -58,7 +58,7 @@ pub(crate) struct GrantTokenRequest<'a> {
 
 /// Returns a permit to issue a token under a valid grant. As for every token, `token::decide` makes the decision.
 pub(crate) fn authorize_token(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
     id: GrantId,

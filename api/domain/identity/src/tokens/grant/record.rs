@@ -58,7 +58,7 @@ pub struct Grant {
 impl Grant {
     /// Creates a grant by the user of a session.
     pub(crate) fn new(
-        read: &impl Read,
+        read: &dyn Read,
         client: &ClientId,
         session: &LiveSession,
         scopes: &ScopeList,

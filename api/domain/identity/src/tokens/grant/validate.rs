@@ -67,7 +67,7 @@ pub struct ActiveUserGrant {
 /// # Errors
 /// Inner error: see [`InactiveGrantReason`]. Outer error: when storage fails.
 pub fn validate_user_grant(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     grant: &Grant,
     method: AccessMethod,
@@ -86,7 +86,7 @@ pub fn validate_user_grant(
 /// # Errors
 /// Inner error: see [`InactiveGrantReason`]. Outer error: when storage fails.
 pub(crate) fn validate(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     grant: &Grant,
     method: AccessMethod,
@@ -123,7 +123,7 @@ pub(crate) fn validate(
 
 /// Returns whether a grant can never be valid again, because a marker, a status change of its subject client or a
 /// restore is newer. These are the checks of [`validate`] that depend on the grant's revision.
-pub(crate) fn is_revoked(read: &impl Read, realm: &RealmId, grant: &Grant) -> Result<bool, AbortError> {
+pub(crate) fn is_revoked(read: &dyn Read, realm: &RealmId, grant: &Grant) -> Result<bool, AbortError> {
     let (id, created) = (grant.client()?, Revision(grant.created_revision));
     let subject_not_before = match grant.subject()? {
         DelegatedSubject::User(user) => read
@@ -142,7 +142,7 @@ pub(crate) fn is_revoked(read: &impl Read, realm: &RealmId, grant: &Grant) -> Re
 }
 
 fn validate_user(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: UserId,
     client: &ClientId,
@@ -163,7 +163,7 @@ fn validate_user(
 }
 
 fn validate_subject_client(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     subject_client: ClientId,
     created: Revision,

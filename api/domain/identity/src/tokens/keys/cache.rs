@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use parking_lot::RwLock;
-use raft_store_core::{AbortError, Read, Revision, SealedValue, StoredRecord};
+use raft_store_core::{AbortError, Read, Revision, SealedValue, StoredRecord, View};
 
 use super::generate::KeyError;
 use super::record::{ActiveKey, KeyState, SigningAlg, SigningKeys};
@@ -13,6 +13,7 @@ use super::signer::Signer;
 use super::verified_tokens::VerifiedTokenCache;
 use super::verifier::Verifier;
 use crate::ids::{Kid, RealmId};
+use crate::query_cache::{CachedResult, QueryCache};
 
 /// Maximum number of cached signers, and of cached verifiers: more keys than a cluster's realms have in use, but still
 /// a bound on memory.
@@ -31,6 +32,15 @@ pub enum KeyUnavailableError {
     /// There is no published key with this ID.
     #[error("key not published")]
     NotPublished,
+}
+
+/// The active signer of a realm, in the query cache. It is shared with the [`KeyCache`].
+struct ActiveSigner(Arc<Signer>);
+
+impl CachedResult for ActiveSigner {
+    fn estimated_bytes(&self) -> usize {
+        0
+    }
 }
 
 type KeyMap<V> = RwLock<BTreeMap<(RealmId, Kid), (Revision, Arc<V>)>>;
@@ -63,7 +73,7 @@ impl KeyCache {
     /// Inner error: [`KeyUnavailableError::NoActiveKey`]. Outer error: when storage fails, or this node is sealed.
     pub fn signer(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         alg: SigningAlg,
     ) -> Result<Result<Arc<Signer>, KeyUnavailableError>, AbortError> {
@@ -71,11 +81,26 @@ impl KeyCache {
             return Ok(Err(KeyUnavailableError::NoActiveKey(alg)));
         };
         get_or_parse(&self.signers, &stored, || {
-            let private = read.open::<SigningKeys>(&stored.key, &SealedValue(stored.row.private_key.clone()))?;
+            let private = read.unseal::<SigningKeys>(&stored.key, &SealedValue(stored.row.private_key.clone()))?;
             let signer = Signer::parse(alg, stored.key.1.clone(), &private);
             signer.map_err(|KeyError| AbortError::corrupt("private key"))
         })
         .map(Ok)
+    }
+
+    /// Works like [`Self::signer`], and does not decode the key's record again while it is unchanged.
+    ///
+    /// # Errors
+    /// As [`Self::signer`].
+    pub fn cached_signer(
+        &self,
+        view: &View<'_>,
+        cache: &QueryCache,
+        realm: &RealmId,
+        alg: SigningAlg,
+    ) -> Result<Result<Arc<Signer>, KeyUnavailableError>, AbortError> {
+        let load = |view: &View<'_>| Ok(self.signer(view, realm, alg)?.map(ActiveSigner));
+        Ok(cache.get_or_run(view, (realm, alg.name()), load)?.map(|active| Arc::clone(&active.0)))
     }
 
     /// Returns the verifier for a published key.
@@ -84,7 +109,7 @@ impl KeyCache {
     /// Inner error: [`KeyUnavailableError::NotPublished`]. Outer error: when storage fails.
     pub fn verifier(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         kid: &Kid,
     ) -> Result<Result<Arc<Verifier>, KeyUnavailableError>, AbortError> {
@@ -106,7 +131,7 @@ impl KeyCache {
     /// As [`Self::verifier`].
     pub(crate) fn id_token_verifier(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         kid: &Kid,
     ) -> Result<Result<Arc<Verifier>, KeyUnavailableError>, AbortError> {

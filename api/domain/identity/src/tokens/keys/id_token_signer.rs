@@ -45,7 +45,7 @@ impl KeyCache {
     /// Inner error: see [`KeyUnavailableError`]. Outer error: when storage fails, or this node is sealed.
     pub fn id_token_signer(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &Realm,
         client: &StoredRecord<Clients>,
     ) -> Result<Result<IdTokenSigner, KeyUnavailableError>, AbortError> {
@@ -58,7 +58,7 @@ impl KeyCache {
     /// Inner error: see [`KeyUnavailableError`]. Outer error: when storage fails, or this node is sealed.
     pub fn userinfo_signer(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         client: &StoredRecord<Clients>,
     ) -> Result<Result<Option<IdTokenSigner>, KeyUnavailableError>, AbortError> {
         let Some(alg) = client.row.userinfo_alg()? else { return Ok(Ok(None)) };
@@ -68,7 +68,7 @@ impl KeyCache {
     /// Returns the signer for an algorithm. An HMAC uses `sealed_secret`, which is one of the client's secrets.
     pub(crate) fn signer_for_alg(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         client: &StoredRecord<Clients>,
         alg: IdTokenAlg,
         sealed_secret: &[u8],
@@ -86,14 +86,14 @@ impl KeyCache {
 /// Loads a client's secret for use as an HMAC key. Returns `None` if only its hash is stored, because it was generated
 /// before the client needed the secret itself.
 fn load_client_secret(
-    read: &impl Read,
+    read: &dyn Read,
     client: &StoredRecord<Clients>,
     sealed_secret: &[u8],
 ) -> Result<Option<Zeroizing<Vec<u8>>>, AbortError> {
     if sealed_secret.is_empty() {
         return Ok(None);
     }
-    read.open::<Clients>(&client.key, &SealedValue(sealed_secret.to_vec())).map(Some)
+    read.unseal::<Clients>(&client.key, &SealedValue(sealed_secret.to_vec())).map(Some)
 }
 
 /// The algorithm and secrets with which a client's ID tokens are signed.
@@ -104,7 +104,7 @@ pub(crate) type ClientSigner = (IdTokenAlg, Vec<Zeroizing<Vec<u8>>>);
 /// # Errors
 /// When storage fails, or this node is sealed.
 pub(crate) fn load_id_token_secret(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &Realm,
     client: &StoredRecord<Clients>,
 ) -> Result<Option<ClientSigner>, AbortError> {

@@ -12,7 +12,7 @@ use crate::realms::realm;
 ///
 /// # Errors
 /// When storage fails.
-pub fn render_jwks(read: &impl Read, realm: &RealmId) -> Result<String, AbortError> {
+pub fn render_jwks(read: &dyn Read, realm: &RealmId) -> Result<String, AbortError> {
     let client_algs = realm::get(read, realm)?.map(|realm| realm.row.id_token_algs()).transpose()?.unwrap_or_default();
     let variants: Vec<_> = client_algs.into_iter().filter(|alg| alg.is_rsa_variant()).collect();
     let mut keys = Vec::new();

@@ -56,7 +56,7 @@ const EDDSA_SINCE: ClusterLevel = ClusterLevel(2);
 ///
 /// # Errors
 /// When storage fails.
-pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<SigningKeys>>, AbortError> {
+pub fn list(read: &dyn Read, realm: &RealmId) -> Result<Vec<StoredRecord<SigningKeys>>, AbortError> {
     read.all::<RealmKeys>(realm)
 }
 
@@ -64,6 +64,6 @@ pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<Signin
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, kid: &Kid) -> Result<Option<StoredRecord<SigningKeys>>, AbortError> {
+pub fn get(read: &dyn Read, realm: &RealmId, kid: &Kid) -> Result<Option<StoredRecord<SigningKeys>>, AbortError> {
     read.get::<SigningKeys>(&(realm.clone(), kid.clone()))
 }

@@ -26,7 +26,7 @@ enum RotationStep {
 }
 
 /// Lists the rotation steps that are due, for each algorithm.
-fn list_due_steps(read: &impl Read, realm: &RealmId) -> Result<Vec<RotationStep>, AbortError> {
+fn list_due_steps(read: &dyn Read, realm: &RealmId) -> Result<Vec<RotationStep>, AbortError> {
     let now = read.now().0;
     let keys = super::list(read, realm)?;
     let mut steps = Vec::new();
@@ -61,7 +61,7 @@ fn list_due_steps(read: &impl Read, realm: &RealmId) -> Result<Vec<RotationStep>
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_due_algorithms(read: &impl Read, realm: &RealmId) -> Result<Option<Vec<SigningAlg>>, AbortError> {
+pub fn find_due_algorithms(read: &dyn Read, realm: &RealmId) -> Result<Option<Vec<SigningAlg>>, AbortError> {
     let steps = list_due_steps(read, realm)?;
     let alg_to_publish = |step: &RotationStep| if let RotationStep::Publish(alg) = step { Some(*alg) } else { None };
     Ok((!steps.is_empty()).then(|| steps.iter().filter_map(alg_to_publish).collect()))

@@ -35,7 +35,7 @@ pub struct KnownScope {
 ///
 /// # Errors
 /// When storage fails.
-pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<RealmScopes>>, AbortError> {
+pub fn list(read: &dyn Read, realm: &RealmId) -> Result<Vec<StoredRecord<RealmScopes>>, AbortError> {
     if read.level() < RealmScopes::SINCE { Ok(Vec::new()) } else { read.all::<ScopesOfRealm>(realm) }
 }
 
@@ -43,7 +43,7 @@ pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<RealmS
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_known(read: &impl Read, realm: &RealmId) -> Result<Vec<KnownScope>, AbortError> {
+pub fn list_known(read: &dyn Read, realm: &RealmId) -> Result<Vec<KnownScope>, AbortError> {
     let system = SYSTEM_SCOPES.iter().map(|scope| KnownScope {
         value: scope.value.to_owned(),
         description: String::new(),

@@ -63,7 +63,7 @@ impl fmt::Display for Scope {
 }
 
 /// An ordered list of scopes without duplicates.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct ScopeList(Vec<Scope>);
 
 impl ScopeList {

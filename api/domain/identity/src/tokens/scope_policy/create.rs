@@ -86,7 +86,7 @@ pub fn seed(tx: &mut Tx<'_>, realm: &RealmId) -> Result<(), AbortError> {
 
 /// Validates the fields, also against the realm's other policies in `others`, and returns them in their stored form.
 pub(super) fn validate(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     fields: &PolicyFields,
     others: &[StoredRecord<ScopePolicies>],

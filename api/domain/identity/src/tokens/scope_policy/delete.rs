@@ -1,6 +1,6 @@
 //! Deletes a scope policy.
 
-use raft_store_core::{AbortError, Read, Revision, Tx, TxDecision};
+use raft_store_core::{AbortError, Revision, Tx, TxDecision};
 
 use super::create::to_audit_json;
 use super::record::{PolicyId, RealmPolicies, ScopePolicies};

@@ -36,7 +36,7 @@ impl ScopePolicyDraft {
     /// Inner error: the reason the change itself would be rejected. Outer error: when the caller may not read the
     /// realm, or storage fails.
     pub fn new(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         old: Option<PolicyId>,
         new: Option<&PolicyFields>,

@@ -48,7 +48,7 @@ use crate::ids::RealmId;
 /// # Errors
 /// When storage fails.
 pub(crate) fn get(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: PolicyId,
 ) -> Result<Option<StoredRecord<ScopePolicies>>, AbortError> {
@@ -59,6 +59,6 @@ pub(crate) fn get(
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<ScopePolicies>>, AbortError> {
+pub(crate) fn list(read: &dyn Read, realm: &RealmId) -> Result<Vec<StoredRecord<ScopePolicies>>, AbortError> {
     read.all::<RealmPolicies>(realm)
 }

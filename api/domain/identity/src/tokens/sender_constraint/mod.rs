@@ -60,7 +60,7 @@ pub enum MissingBindingError {
 }
 
 /// The key and certificate that the sender of a request has proved to hold.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct ProofOfPossession {
     key_thumbprint: Option<String>,
     certificate_thumbprint: Option<String>,

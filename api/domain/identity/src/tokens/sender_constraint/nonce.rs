@@ -26,7 +26,7 @@ impl fmt::Display for DpopNonce {
 
 /// Checks the nonce in a client's proof. The inner error is the nonce that the client has to use instead.
 pub(super) fn check(
-    read: &impl Read,
+    read: &dyn Read,
     (realm, client): &(RealmId, ClientId),
     presented: &str,
 ) -> Result<Result<(), DpopNonce>, AbortError> {

@@ -1,11 +1,13 @@
 //! Builds the claims of an access token.
 
-use raft_store_core::Revision;
-use serde::Serialize;
+use std::fmt::Display;
+
+use raft_store_core::{Revision, Timestamp};
+use serde::{Serialize, Serializer};
 use serde_json::{Map, Value};
 
 use super::group_limit::PROXY_GROUPS;
-use super::issuance_decision::{TokenPermit, UserLogin};
+use super::issuance_decision::{IssuePoint, TokenPermit, UserLogin};
 use super::issuance_error::IssueTokenError;
 use super::jti::Jti;
 use super::profile::{JwtProfile, WLCG_ANY_AUDIENCE};
@@ -19,6 +21,9 @@ use crate::tokens::keys::{JwtType, MAX_TOKEN_BYTES, SignError, Signer};
 use crate::tokens::scope::ScopeList;
 use crate::tokens::sender_constraint::Confirmation;
 
+/// Enough for the claims of most tokens, which then need only one allocation.
+const TYPICAL_CLAIMS_BYTES: usize = 768;
+
 /// The claims of an access token, in the order in which they are written.
 #[derive(Serialize)]
 struct AccessTokenPayload<'a> {
@@ -31,11 +36,13 @@ struct AccessTokenPayload<'a> {
     aud: Option<AudienceClaim<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     nbf: Option<u64>,
-    scope: String,
+    #[serde(serialize_with = "serialize_as_text")]
+    scope: &'a ScopeList,
     iss: &'a str,
     exp: u64,
     iat: u64,
-    jti: String,
+    #[serde(serialize_with = "serialize_as_text")]
+    jti: &'a Jti,
     client_id: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
     auth_time: Option<u64>,
@@ -50,6 +57,10 @@ struct AccessTokenPayload<'a> {
     /// The claims about the user.
     #[serde(flatten)]
     user_claims: Map<String, Value>,
+}
+
+fn serialize_as_text<S: Serializer>(value: &impl Display, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_str(value)
 }
 
 /// The `aud` claim: a string for one value, an array for several.
@@ -112,8 +123,19 @@ pub fn issue(
     random: [u8; 16],
     committed: Option<Revision>,
 ) -> Result<PreparedToken, IssueTokenError> {
-    let jti = permit.build_jti(committed.unwrap_or(permit.revision), permit.grant_id, random);
-    let (exp, claims) = build_claims(permit, &jti)?;
+    let revision = committed.unwrap_or(permit.issue_point.revision);
+    issue_at(permit, signer, random, IssuePoint { revision, ..permit.issue_point })
+}
+
+/// Works like [`issue`], at a point at which the permit is known to be valid.
+pub(super) fn issue_at(
+    permit: &TokenPermit,
+    signer: &Signer,
+    random: [u8; 16],
+    IssuePoint { now, revision }: IssuePoint,
+) -> Result<PreparedToken, IssueTokenError> {
+    let jti = permit.build_jti(revision, permit.grant_id, random);
+    let (exp, claims) = build_claims(permit, &jti, now)?;
     let typ = if permit.rfc9068 { JwtType::AccessToken } else { JwtType::Absent };
     if signer.jwt_len(typ, claims.len()) > MAX_TOKEN_BYTES {
         return Err(IssueTokenError::TooLarge);
@@ -132,8 +154,8 @@ fn includes_login_claims(permit: &TokenPermit, login: &UserLogin) -> bool {
 }
 
 /// Returns a token's expiry time and its claims as JSON.
-pub(super) fn build_claims(permit: &TokenPermit, jti: &Jti) -> Result<(u64, Vec<u8>), IssueTokenError> {
-    let iat = permit.now.seconds();
+pub(super) fn build_claims(permit: &TokenPermit, jti: &Jti, now: Timestamp) -> Result<(u64, Vec<u8>), IssueTokenError> {
+    let iat = now.seconds();
     let exp = iat.saturating_add(u64::from(permit.lifetime));
     let wlcg = permit.profile == JwtProfile::Wlcg;
     let aud = match permit.audience.values() {
@@ -154,11 +176,11 @@ pub(super) fn build_claims(permit: &TokenPermit, jti: &Jti) -> Result<(u64, Vec<
         sector: &permit.sector,
         aud,
         nbf: permit.nbf_offset.map(|offset| iat.saturating_sub(u64::from(offset))),
-        scope: permit.scopes.to_string(),
+        scope: &permit.scopes,
         iss: &permit.issuer,
         exp,
         iat,
-        jti: jti.to_string(),
+        jti,
         client_id: permit.client.as_str(),
         auth_time: user_login.and_then(UserLogin::auth_time),
         acr: user_login.and_then(UserLogin::acr),
@@ -168,7 +190,9 @@ pub(super) fn build_claims(permit: &TokenPermit, jti: &Jti) -> Result<(u64, Vec<
         user_claims,
     };
     // Claims contain only strings and numbers, so serialisation cannot fail. If it did, no token would be issued.
-    serde_json::to_vec(&claims).map(|claims| (exp, claims)).map_err(|_| IssueTokenError::TooLarge)
+    let mut json = Vec::with_capacity(TYPICAL_CLAIMS_BYTES);
+    serde_json::to_writer(&mut json, &claims).map_err(|_| IssueTokenError::TooLarge)?;
+    Ok((exp, json))
 }
 
 /// Builds an access token's user claims: names and email addresses only if the realm is configured to include them, and

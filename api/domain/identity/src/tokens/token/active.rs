@@ -1,6 +1,6 @@
 //! Checks whether a verified token is still active.
 
-use raft_store_core::{AbortError, Marker, MarkerId, Read, Revision, StoredRecord};
+use raft_store_core::{AbortError, Marker, MarkerId, Read, Revision, StoredRecord, Timestamp};
 
 use super::group_limit::{GroupLimit, to_access_subject};
 use super::jti::Jti;
@@ -121,16 +121,16 @@ pub struct ActiveToken {
 /// # Errors
 /// Inner error: see [`InactiveTokenReason`]. Outer error: when storage fails.
 pub fn check_active(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     token: &VerifiedToken,
 ) -> Result<Result<ActiveToken, InactiveTokenReason>, AbortError> {
     let claims = &token.claims;
-    let now = read.now().seconds();
-    if now >= claims.exp {
+    let has_passed = |seconds: u64| read.has_passed(Timestamp(seconds.saturating_mul(1000)));
+    if has_passed(claims.exp) {
         return Ok(Err(InactiveTokenReason::Expired));
     }
-    if claims.nbf.is_some_and(|nbf| now < nbf) {
+    if claims.nbf.is_some_and(|nbf| !has_passed(nbf)) {
         return Ok(Err(InactiveTokenReason::NotYetValid));
     }
     let Some(issued) = token.revision else { return Ok(Err(InactiveTokenReason::RealmRestored)) };
@@ -210,7 +210,7 @@ pub fn check_active(
 
 /// Returns whether the subject of `client`'s token has access to `target` and to the token's audiences.
 pub(super) fn has_client_access(
-    read: &impl Read,
+    read: &dyn Read,
     target: &StoredRecord<Clients>,
     client: &StoredRecord<Clients>,
     token: &VerifiedToken,

@@ -34,7 +34,7 @@ pub(super) fn check_client(input: &EvaluationInput<'_>) -> Option<IssueTokenErro
 
 /// Loads the token's user, with the reason they may not get a token, if there is one.
 pub(super) fn load_user(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     input: &EvaluationInput<'_>,
 ) -> Result<(Option<TokenUser>, Option<IssueTokenError>), AbortError> {

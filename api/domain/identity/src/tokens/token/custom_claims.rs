@@ -12,6 +12,7 @@ use super::user_claims::{ROLES, TokenUser};
 use super::verify::{HOOK_CLAIMS, VerifiedToken};
 use crate::authentication::session::{Amr, LiveSession};
 use crate::clients::client::Clients;
+use crate::query_cache::size;
 use crate::realms::realm::Realms;
 use crate::tokens::custom_claim::{
     self, ClaimDestination, ClaimEvaluationError, ClaimOwner, ClaimType, CompiledExpression, EvaluationFailure,
@@ -36,7 +37,7 @@ impl<'a> ClaimSubject<'a> {
     /// Loads the user's roles in the client. There are none if they need a second factor that the sign-in lacks.
     fn load_roles(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         client: &StoredRecord<Clients>,
     ) -> Result<TokenRoles, AbortError> {
@@ -119,9 +120,15 @@ pub(crate) struct CustomClaimValues {
 }
 
 impl CustomClaimValues {
+    /// Estimates the memory that the values take.
+    pub(super) fn estimated_bytes(&self) -> usize {
+        let values = self.claims.iter().filter_map(|claim| claim.value.as_ref());
+        size::of_strings(self.claims.iter().map(|claim| claim.name.as_str())) + values.map(size::of_json).sum::<usize>()
+    }
+
     /// Evaluates the claims of the client and of the scopes. Without a user, the claims that describe one are omitted.
     pub(super) fn evaluate(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         client: &StoredRecord<Clients>,
         scopes: &ScopeList,
@@ -201,7 +208,7 @@ impl CustomClaimValues {
     /// Evaluates the claims for an issued token, with the user's current data. The claims of hooks keep the values
     /// that they have in the token.
     pub(super) fn for_token(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         client: &StoredRecord<Clients>,
         scopes: &ScopeList,
@@ -223,7 +230,7 @@ impl CustomClaimValues {
 
     /// Evaluates the claims for a signed-in user who has granted these scopes.
     pub(crate) fn for_session(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         client: &StoredRecord<Clients>,
         scopes: &ScopeList,

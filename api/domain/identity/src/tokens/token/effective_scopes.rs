@@ -50,7 +50,7 @@ impl JwtProfile {
 /// # Errors
 /// When storage fails.
 pub fn effective_scopes(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     active: &ActiveToken,
     token: &VerifiedToken,

@@ -72,7 +72,7 @@ fn build_input<'a>(request: &PreviewRequest<'a>) -> Result<EvaluationInput<'a>, 
 /// # Errors
 /// Inner error: see [`IssueTokenError`]. Outer error: when storage fails.
 pub fn preview_scopes(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     request: &PreviewRequest<'_>,
 ) -> Result<Result<ScopeList, IssueTokenError>, AbortError> {
@@ -87,7 +87,7 @@ pub fn preview_scopes(
 /// # Errors
 /// When storage fails.
 pub fn explain(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     request: &PreviewRequest<'_>,
 ) -> Result<TokenExplanation, AbortError> {

@@ -41,7 +41,7 @@ pub(crate) struct ExpressionUser<'a> {
 impl<'a> ExpressionUser<'a> {
     /// Loads a user, with their realm roles and their roles in these clients. Returns `None` if they do not exist.
     pub(crate) fn load(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         authentication: UserAuthentication<'a>,
         clients: &[&ClientId],

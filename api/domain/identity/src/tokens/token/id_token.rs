@@ -139,7 +139,7 @@ pub(super) fn build_claims(
     binding: ResponseBinding<'_>,
 ) -> Result<Vec<u8>, IdTokenError> {
     let login = permit.login.as_ref().filter(|_| permit.has_id_token()).ok_or(IdTokenError::NotPermitted)?;
-    let iat = permit.now.seconds();
+    let iat = permit.issue_point.now.seconds();
     let wlcg = permit.profile == JwtProfile::Wlcg;
     let mut user_claims = build_user_claims(permit, &login.user);
     permit.add_wlcg_groups(&mut user_claims);
@@ -198,7 +198,7 @@ struct HintPayload {
 /// # Errors
 /// Inner error: see [`TokenVerificationError`]. Outer error: when storage fails.
 pub fn verify_id_token(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     keys: &KeyCache,
     token: &str,

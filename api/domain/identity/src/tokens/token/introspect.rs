@@ -77,12 +77,12 @@ impl Introspection {
 }
 
 /// Introspects a token. `read` must be linearizable, or within the caller's maximum staleness; see
-/// [`Introspection::needs_current_state`].
+/// [`needs_current_state`](super::needs_current_state).
 ///
 /// # Errors
 /// Inner error: see [`IntrospectionDenial`]. Outer error: when storage fails.
 pub fn introspect(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     keys: &KeyCache,
     caller: &AuthenticatedClient,
@@ -104,7 +104,7 @@ pub fn introspect(
 }
 
 fn introspect_access_token(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     keys: &KeyCache,
     caller: &AuthenticatedClient,
@@ -164,7 +164,7 @@ fn introspect_access_token(
 /// Introspects a refresh token. It concerns only its own client, so a caller that is limited to its own audience sees
 /// no other client's.
 fn introspect_refresh_token(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     caller: &AuthenticatedClient,
     token: &str,

@@ -12,6 +12,7 @@ use super::rule_checks::check_rules;
 use super::scope_evaluation::{EvaluationInput, OPENID, ScopeSource, evaluate};
 use super::subject::{DelegatedSubject, ExchangedSubject, TokenSubject};
 use super::user_claims::TokenUser;
+use crate::access::NO_EXPIRY;
 use crate::authentication::hook::{self, TokenRequestFacts};
 use crate::authentication::session::{Acr, Amr};
 use crate::authentication::sign_in_rule::RuleTarget;
@@ -44,6 +45,19 @@ pub struct IssueTokenRequest<'a> {
     pub expires_in: Option<u32>,
 }
 
+/// The time at which a token is issued, and the revision of the state that it is issued from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct IssuePoint {
+    pub(super) now: Timestamp,
+    pub(super) revision: Revision,
+}
+
+impl IssuePoint {
+    pub(super) fn of(read: &dyn Read) -> Self {
+        Self { now: read.now(), revision: read.revision() }
+    }
+}
+
 /// The decision that a token may be issued, valid for one state and time. Only [`decide`] creates it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TokenPermit {
@@ -73,8 +87,7 @@ pub struct TokenPermit {
     pub(super) confirmation: Option<Confirmation>,
     /// The sector of the tokens' pairwise subject; empty if they have the user's real ID.
     pub(super) sector: String,
-    pub(super) now: Timestamp,
-    pub(super) revision: Revision,
+    pub(super) issue_point: IssuePoint,
     pub(super) level: ClusterLevel,
     pub(super) incarnation_tag: Option<IncarnationTag>,
     pub(super) restore_mark: Option<RestoreMark>,
@@ -229,11 +242,22 @@ pub(super) fn compute_lifetime(client: &Client, realm: &Realm, expires_in: Optio
 /// # Errors
 /// Inner error: see [`IssueTokenError`]. Outer error: when storage fails.
 pub fn decide(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     request: &IssueTokenRequest<'_>,
 ) -> Result<Result<TokenPermit, IssueTokenError>, AbortError> {
+    decide_at(read, realm, request, IssuePoint::of(read))
+}
+
+/// Decides like [`decide`]. `issue_point` is only copied into the permit, so the rest of the permit can be cached.
+pub(super) fn decide_at(
+    read: &dyn Read,
+    realm: &StoredRecord<Realms>,
+    request: &IssueTokenRequest<'_>,
+    issue_point: IssuePoint,
+) -> Result<Result<TokenPermit, IssueTokenError>, AbortError> {
     let terms = DecisionInput {
+        issue_point,
         client: request.client.stored(),
         auth_method: request.client.method(),
         subject: &request.subject,
@@ -250,6 +274,7 @@ pub fn decide(
 
 /// The inputs of a decision. The client need not be authenticated.
 pub(super) struct DecisionInput<'a> {
+    pub(super) issue_point: IssuePoint,
     pub(super) client: &'a StoredRecord<Clients>,
     pub(super) auth_method: AuthMethod,
     pub(super) subject: &'a TokenSubject,
@@ -261,7 +286,7 @@ pub(super) struct DecisionInput<'a> {
 
 /// Decides like [`decide`], without hooks. Unless the client is authenticated, the result must not be used to sign anything.
 pub(super) fn decide_with(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     request: &DecisionInput<'_>,
 ) -> Result<Result<TokenPermit, IssueTokenError>, AbortError> {
@@ -334,7 +359,8 @@ pub(super) fn decide_with(
         custom_claims.withhold_roles_from_access_token();
     }
     // A token must not outlive any role that it contains, or the access that it was issued for.
-    let seconds_left = roles.seconds_left(read.now()).min(seconds_until(evaluation.access_expiry, read.now()));
+    let expiry = roles.earliest_expiry().min(evaluation.access_expiry);
+    let seconds_left = if expiry == NO_EXPIRY { u32::MAX } else { seconds_until(expiry, read.now()) };
     Ok(Ok(TokenPermit {
         issuer: settings.issuer.clone(),
         client: request.client.client_id().clone(),
@@ -360,8 +386,7 @@ pub(super) fn decide_with(
         claim_destinations: None,
         confirmation: None,
         sector,
-        now: read.now(),
-        revision: read.revision(),
+        issue_point: request.issue_point,
         level: read.level(),
         incarnation_tag: restore::current_tag(read)?,
         restore_mark: settings.restore_mark,
@@ -372,7 +397,7 @@ pub(super) fn decide_with(
 /// authenticates is also a sign-in. Its hooks are asked even if a rule denies it, because the rule may read an attribute
 /// that they set.
 fn apply_hooks(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     request: &IssueTokenRequest<'_>,
     decision: Result<TokenPermit, IssueTokenError>,

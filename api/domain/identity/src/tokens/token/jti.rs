@@ -85,10 +85,20 @@ fn decode_128_bits(text: &str) -> Result<[u8; 16], InvalidJtiError> {
 
 impl fmt::Display for Jti {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let grant = self.grant_id.map_or_else(|| NO_GRANT.to_owned(), |grant| BASE64_URL_SAFE_NO_PAD.encode(grant.0));
-        let random = BASE64_URL_SAFE_NO_PAD.encode(self.random);
-        write!(f, "{VERSION}.{:x}.{grant}.{random}", self.revision.0)
+        write!(f, "{VERSION}.{:x}.", self.revision.0)?;
+        match &self.grant_id {
+            Some(GrantId(grant)) => write_128_bits(f, grant)?,
+            None => f.write_str(NO_GRANT)?,
+        }
+        f.write_str(".")?;
+        write_128_bits(f, &self.random)
     }
+}
+
+fn write_128_bits(f: &mut fmt::Formatter<'_>, bits: &[u8; 16]) -> fmt::Result {
+    let mut text = [0; 22];
+    BASE64_URL_SAFE_NO_PAD.encode_slice(bits, &mut text).map_err(|_| fmt::Error)?;
+    f.write_str(str::from_utf8(&text).map_err(|_| fmt::Error)?)
 }
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ use crate::users::access_blocker::{self, AccessMethod};
 use crate::users::user::{self, Users};
 
 fn load_active_user(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: UserId,
     method: AccessMethod,
@@ -27,7 +27,7 @@ fn load_active_user(
 /// Loads the client's owners. Returns `None` if it has none or if any of them is blocked, since each of them can use
 /// its credentials.
 fn load_active_owners(
-    read: &impl Read,
+    read: &dyn Read,
     client: &StoredRecord<Clients>,
     method: AccessMethod,
 ) -> Result<Option<Vec<StoredRecord<Users>>>, AbortError> {
@@ -41,7 +41,7 @@ fn load_active_owners(
 }
 
 /// Lists the owners whose status prevents a client from getting the scopes that its owners chose.
-pub(crate) fn list_blocked_owners(read: &impl Read, client: &StoredRecord<Clients>) -> Result<Vec<UserId>, AbortError> {
+pub(crate) fn list_blocked_owners(read: &dyn Read, client: &StoredRecord<Clients>) -> Result<Vec<UserId>, AbortError> {
     let (realm, id) = &client.key;
     let mut blocked = Vec::new();
     if client.row.can_act_for_itself() && !client.row.owner_scope.is_empty() {
@@ -56,7 +56,7 @@ pub(crate) fn list_blocked_owners(read: &impl Read, client: &StoredRecord<Client
 /// Drops the granted scopes that the owners of `subject` chose but may not have. Returns `false` if an owner is blocked
 /// and no exempt scope is left, because even a token without scopes would authenticate the client.
 pub(super) fn apply(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     subject: &StoredRecord<Clients>,
     method: AccessMethod,
@@ -90,7 +90,7 @@ pub(super) fn apply(
 
 /// Returns the scopes of an issued token for `subject` that its owners' status and policies still allow.
 pub(super) fn remaining_scopes(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     subject: &StoredRecord<Clients>,
     scopes: ScopeList,
@@ -107,7 +107,7 @@ pub(super) fn remaining_scopes(
 /// the owners chose, or no scope at all. Services that only check whether a token is active read its scopes from the
 /// token itself.
 pub(super) fn is_token_blocked(
-    read: &impl Read,
+    read: &dyn Read,
     subject: &StoredRecord<Clients>,
     claims: &AccessClaims,
 ) -> Result<bool, AbortError> {

@@ -30,7 +30,7 @@ pub(crate) fn import_key(direction: &str, sector: &str, id: UserId) -> String {
 }
 
 fn find_imported(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     sector: &str,
     direction: &str,
@@ -44,7 +44,7 @@ fn find_imported(
 
 /// Encrypts or decrypts an ID. It is a single block, so no cipher mode needs to be chosen.
 fn apply_cipher(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     sector: &str,
     mut id: UserId,
@@ -60,7 +60,7 @@ fn apply_cipher(
 }
 
 /// Returns a user's subject in a sector. Without a sector, this is the user's real ID.
-pub(crate) fn to_subject(read: &impl Read, realm: &RealmId, sector: &str, user: UserId) -> Result<UserId, AbortError> {
+pub(crate) fn to_subject(read: &dyn Read, realm: &RealmId, sector: &str, user: UserId) -> Result<UserId, AbortError> {
     if let Some(subject) = find_imported(read, realm, sector, USER_TO_SUBJECT, user)? {
         return Ok(subject);
     }
@@ -69,7 +69,7 @@ pub(crate) fn to_subject(read: &impl Read, realm: &RealmId, sector: &str, user: 
 
 /// Returns the ID of the user who has this subject in a sector.
 pub(crate) fn to_user_id(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     sector: &str,
     subject: UserId,

@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 
 use super::explain::{PreviewRequest, TokenExplanation, explain};
 use super::id_token::ResponseBinding;
-use super::issuance_decision::{DecisionInput, TokenPermit, decide_with};
+use super::issuance_decision::{DecisionInput, IssuePoint, TokenPermit, decide_with};
 use super::issuance_error::IssueTokenError;
 use super::jti::GrantId;
 use super::scope_evaluation::OPENID;
@@ -57,7 +57,7 @@ pub struct TokenPreview {
 /// Inner error: the client does not exist. Outer error: when the caller neither owns the client nor may read all
 /// clients, or storage fails.
 pub fn preview_tokens(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     id: Option<&ClientId>,
     scopes: Option<&ScopeList>,
@@ -94,7 +94,7 @@ pub fn preview_tokens(
 /// # Errors
 /// When the caller may not read the whole realm, or storage fails.
 pub fn preview_request(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     request: &PreviewRequest<'_>,
     audience: &Audience,
@@ -136,7 +136,7 @@ pub fn preview_request(
 }
 
 fn build_preview(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     request: &PreviewRequest<'_>,
     audience: &Audience,
@@ -145,6 +145,7 @@ fn build_preview(
     let mut preview = TokenPreview::new(request.client.clone(), explain(read, realm, request)?);
     let Ok(granted) = &preview.explanation.outcome else { return Ok((preview, None)) };
     let input = DecisionInput {
+        issue_point: IssuePoint::of(read),
         client: request.client,
         auth_method: request.client.row.auth_method()?,
         subject,
@@ -163,7 +164,7 @@ fn build_preview(
 
 /// Loads the client, if the caller owns it or may read all clients.
 fn load_visible_client(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: &ClientId,
     caller: &Caller,
@@ -205,8 +206,8 @@ impl TokenPreview {
     }
 
     fn fill(&mut self, permit: &TokenPermit) -> Result<(), AbortError> {
-        let jti = permit.build_jti(permit.revision, None, [0; 16]);
-        let claims = match access_token::build_claims(permit, &jti) {
+        let jti = permit.build_jti(permit.issue_point.revision, None, [0; 16]);
+        let claims = match access_token::build_claims(permit, &jti, permit.issue_point.now) {
             Ok((_, claims)) => claims,
             Err(error) => {
                 self.explanation.outcome = Err(error);

@@ -28,7 +28,7 @@ pub(crate) struct ReleasedIdentity {
 /// Runs the checks of an authorization request for the client's default scopes: the user's status and required actions,
 /// access to the client, and the scope policies. The caller must check the session and its authentication strength.
 pub(crate) fn release_identity(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     client: &StoredRecord<Clients>,
     user: UserId,

@@ -48,7 +48,7 @@ pub(crate) fn revoke_grant_tokens(tx: &mut Tx<'_>, realm: &RealmId, grant: Grant
 
 /// Returns whether the grant's access tokens that were issued at this revision have been revoked.
 pub(super) fn is_revoked(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     grant: GrantId,
     issued: Revision,

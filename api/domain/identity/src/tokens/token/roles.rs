@@ -34,7 +34,7 @@ impl TokenRoles {
     /// Loads the user's roles in those of the applications whose roles `client` may carry. A token that is limited to
     /// some groups has no roles.
     pub(super) fn load<'a>(
-        read: &impl Read,
+        read: &dyn Read,
         client: &StoredRecord<Clients>,
         token_user: &TokenUser,
         profile: JwtProfile,
@@ -57,7 +57,7 @@ impl TokenRoles {
 
     /// Loads the user's realm roles and their roles in these clients, whether or not a token may carry them.
     pub(super) fn load_all(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         user: UserId,
         clients: &[&ClientId],
@@ -71,9 +71,9 @@ impl TokenRoles {
         self.0.is_empty()
     }
 
-    /// Returns the seconds until the first role expires, at least one. A role that the user holds in several ways lasts
-    /// until the last of them expires.
-    pub(super) fn seconds_left(&self, now: Timestamp) -> u32 {
+    /// Returns when the first role expires. A role that the user holds in several ways lasts until the last of them
+    /// expires.
+    pub(super) fn earliest_expiry(&self) -> Timestamp {
         let effective_expiry = |effective_role: &EffectiveAppRole| {
             if effective_role.expires_ms == 0 { u64::MAX } else { effective_role.expires_ms }
         };
@@ -81,7 +81,7 @@ impl TokenRoles {
             .0
             .chunk_by(|left, right| left.role == right.role)
             .filter_map(|assignments| assignments.iter().map(effective_expiry).max());
-        seconds_until(Timestamp(expiries.min().unwrap_or(u64::MAX)), now)
+        expiries.min().map_or(access::NO_EXPIRY, Timestamp)
     }
 
     /// Returns the roles' names, qualified by their applications.
@@ -126,7 +126,7 @@ impl TokenRoles {
 
 /// Returns an access token's role claims, without the roles that its user has since lost.
 pub(super) fn current_role_claims(
-    read: &impl Read,
+    read: &dyn Read,
     client: &StoredRecord<Clients>,
     token_user: &TokenUser,
     claims: &AccessClaims,

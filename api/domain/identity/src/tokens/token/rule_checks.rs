@@ -10,7 +10,7 @@ use crate::authentication::sign_in_rule::{self, RuleDecision, RuleOutcome, RuleT
 use crate::clients::client;
 use crate::realms::realm::Realms;
 
-fn to_error(read: &impl Read, target: RuleTarget<'_>, decision: RuleDecision) -> Result<IssueTokenError, AbortError> {
+fn to_error(read: &dyn Read, target: RuleTarget<'_>, decision: RuleDecision) -> Result<IssueTokenError, AbortError> {
     if decision.outcome == RuleOutcome::MfaRequired {
         return Ok(IssueTokenError::SecondFactorRequiredByRule(Box::new(decision)));
     }
@@ -21,7 +21,7 @@ fn to_error(read: &impl Read, target: RuleTarget<'_>, decision: RuleDecision) ->
 
 /// Returns the error of the first sign-in rule that does not admit an existing user to a client.
 pub(crate) fn check_user_rules(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     user: UserAuthentication<'_>,
     target: RuleTarget<'_>,
@@ -31,7 +31,7 @@ pub(crate) fn check_user_rules(
 
 /// Works like [`check_user_rules`] for any subject. A service that users control needs all its owners to be admitted.
 pub(super) fn check_rules(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     subject: &TokenSubject,
     target: RuleTarget<'_>,

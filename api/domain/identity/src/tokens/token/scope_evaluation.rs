@@ -135,7 +135,7 @@ impl TokenEvaluation {
 
 /// Evaluates a token request. The client must belong to this realm, and both must be read from the same state.
 pub(super) fn evaluate(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     input: &EvaluationInput<'_>,
 ) -> Result<TokenEvaluation, AbortError> {
@@ -194,7 +194,7 @@ pub(super) fn evaluate(
 
 /// Returns the scopes of an issued token that its client and its user may still have, in the token's order.
 pub(super) fn current_user_scopes(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     client: &StoredRecord<Clients>,
     token_user: &TokenUser,
@@ -213,7 +213,7 @@ pub(super) fn current_user_scopes(
 /// Returns the scopes of an issued client token that are still allowed, in the token's order. For an exchanged token,
 /// `subject_client` is the subject.
 pub(super) fn current_client_scopes(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     client: &StoredRecord<Clients>,
     subject_client: Option<&ClientId>,
@@ -308,7 +308,7 @@ fn add_self_service_scopes(
 /// Loads the roles that determine which of a client's scopes a user may have. Most clients hold no scope that needs a
 /// role.
 pub(super) fn load_roles(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     token_user: &TokenUser,
     client_scopes: &ScopeList,

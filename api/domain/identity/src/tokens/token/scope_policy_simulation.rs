@@ -51,7 +51,7 @@ fn scan_client_scopes(view: &View<'_>, realm: &RealmId) -> Result<BTreeSet<Strin
 
 /// Returns the scopes that these policies permit, each with the deciding policy.
 fn evaluate_policies(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     token_user: &TokenUser,
     policies: &[StoredRecord<ScopePolicies>],
@@ -71,7 +71,7 @@ fn evaluate_policies(
 /// # Errors
 /// When storage fails.
 pub fn list_permitted_scopes(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     user: StoredRecord<Users>,
     scopes: &ScopeList,
@@ -108,7 +108,7 @@ impl ScopePolicySimulation {
     /// When storage fails.
     pub fn simulate(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         user: StoredRecord<Users>,
     ) -> Result<[Vec<Scope>; 2], AbortError> {

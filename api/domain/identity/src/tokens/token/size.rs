@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::access_token;
 use super::explain::{PreviewRequest, preview_scopes};
-use super::issuance_decision::{DecisionInput, decide_with};
+use super::issuance_decision::{DecisionInput, IssuePoint, decide_with};
 use super::jti::GrantId;
 use super::subject::{TokenSubject, UserSubject};
 use crate::authentication::session::Amr;
@@ -31,7 +31,7 @@ pub struct TokenSizeEstimate {
 /// # Errors
 /// When storage fails.
 pub fn estimate_size(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     request: &PreviewRequest<'_>,
     audience: &Audience,
@@ -50,6 +50,7 @@ pub fn estimate_size(
     let client = request.client;
     let method = request.client.row.auth_method()?;
     let input = DecisionInput {
+        issue_point: IssuePoint::of(read),
         client,
         auth_method: method,
         subject: &subject,
@@ -59,8 +60,8 @@ pub fn estimate_size(
         expires_in: None,
     };
     let Ok(permit) = decide_with(read, realm, &input)? else { return Ok(None) };
-    let jti = permit.build_jti(permit.revision, Some(grant), [0; 16]);
-    Ok(access_token::build_claims(&permit, &jti).ok().map(|(_, claims)| TokenSizeEstimate {
+    let jti = permit.build_jti(permit.issue_point.revision, Some(grant), [0; 16]);
+    Ok(access_token::build_claims(&permit, &jti, permit.issue_point.now).ok().map(|(_, claims)| TokenSizeEstimate {
         roles: permit.roles.names().into_iter().collect(),
         bytes: claims.len().div_ceil(3) * 4 + JWT_OVERHEAD_BYTES,
     }))

@@ -5,7 +5,7 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde::Deserialize;
 
 use super::active::InactiveTokenReason;
-use super::introspect::{Introspection, IntrospectionInactiveReason};
+use super::introspect::IntrospectionInactiveReason;
 use super::jti::Jti;
 use crate::protocols::oauth::refresh;
 
@@ -26,26 +26,24 @@ pub fn peek_client_id(token: &str) -> Option<String> {
     peek_claims(token).map(|claims| claims.client_id)
 }
 
-impl Introspection {
-    /// Returns whether this result for `token`, from a view whose token revision is `revision`, may be reported only if
-    /// that view is linearizable. Older state may miss a revocation, but must not decide on a token that it cannot know.
-    #[must_use]
-    pub fn needs_current_state(&self, token: &str, revision: u64) -> bool {
-        if refresh::is_refresh_token(token) {
-            // A refresh token does not show when it was issued, so an unknown one may be new.
-            return !matches!(self, Self::Active(_));
-        }
-        match self {
-            // The signing key or the issuer may be new, or this node's clock may be slightly behind the issuing node's.
-            Self::Inactive(
-                IntrospectionInactiveReason::Invalid(_)
-                | IntrospectionInactiveReason::AccessToken(InactiveTokenReason::NotYetValid),
-            ) => true,
-            // The signature was verified. State that is as new as the token has its client, user and groups.
-            Self::Active(_) | Self::Inactive(_) => {
-                let jti = peek_claims(token).and_then(|claims| Jti::parse(&claims.jti).ok());
-                jti.is_none_or(|jti| jti.revision.0 > revision)
-            }
-        }
+/// Returns whether the result of introspecting `token` in a view whose token revision is `revision` may be reported only
+/// if that view is linearizable. `inactive` is `None` if the token is active. Older state may miss a revocation, but must
+/// not decide on a token that it cannot know.
+#[must_use]
+pub fn needs_current_state(token: &str, inactive: Option<&IntrospectionInactiveReason>, revision: u64) -> bool {
+    if refresh::is_refresh_token(token) {
+        // A refresh token does not show when it was issued, so an unknown one may be new.
+        return inactive.is_some();
     }
+    // The signing key or the issuer may be new, or this node's clock may be slightly behind the issuing node's.
+    if let Some(
+        IntrospectionInactiveReason::Invalid(_)
+        | IntrospectionInactiveReason::AccessToken(InactiveTokenReason::NotYetValid),
+    ) = inactive
+    {
+        return true;
+    }
+    // The signature was verified. State that is as new as the token has its client, user and groups.
+    let jti = peek_claims(token).and_then(|claims| Jti::parse(&claims.jti).ok());
+    jti.is_none_or(|jti| jti.revision.0 > revision)
 }

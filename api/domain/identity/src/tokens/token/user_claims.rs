@@ -83,7 +83,7 @@ pub(super) struct TokenUser {
 impl TokenUser {
     /// Builds the token's view of a user, and loads their groups.
     pub(super) fn load(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         user: StoredRecord<Users>,
     ) -> Result<Self, AbortError> {
@@ -107,7 +107,7 @@ impl TokenUser {
 
     /// Loads the user like [`Self::load`], with the group limit and the sector of an issued token.
     pub(super) fn load_for_token(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         user: StoredRecord<Users>,
         claims: &AccessClaims,
@@ -119,7 +119,7 @@ impl TokenUser {
     /// Gives the user their pairwise subject in a sector, or their real ID if `sector` is empty.
     pub(super) fn in_sector(
         self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         sector: &str,
     ) -> Result<Self, AbortError> {
@@ -167,7 +167,7 @@ impl TokenUser {
 
     pub(super) fn load_policies(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
     ) -> Result<ApplicablePolicies, AbortError> {
         ApplicablePolicies::for_user(&scope_policy::list(read, &realm.key)?, self.facts())

@@ -12,6 +12,7 @@ use super::user_claims::TokenUser;
 use super::verify::{AUTHENTICATION_CLAIMS, AccessClaims, VerifiedToken};
 use super::wlcg_claims::{WLCG_GROUPS, retain_current};
 use crate::authentication::session::Amr;
+use crate::query_cache::{CachedResult, size};
 use crate::realms::realm::Realms;
 use crate::tokens::custom_claim::{ClaimDestination, ClaimEvaluationError};
 use crate::tokens::grant::ActiveUserGrant;
@@ -47,6 +48,12 @@ pub struct UserinfoResponse {
     signer: Option<IdTokenSigner>,
 }
 
+impl CachedResult for UserinfoResponse {
+    fn estimated_bytes(&self) -> usize {
+        size::of_object(&self.claims)
+    }
+}
+
 impl UserinfoResponse {
     /// Returns the claims as a signed JWT if the client is registered for one, or `None` if it gets plain JSON.
     ///
@@ -67,7 +74,7 @@ impl UserinfoResponse {
 /// # Errors
 /// Inner error: see [`UserinfoDenial`]. Outer error: when storage fails.
 pub fn build_userinfo(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     keys: &KeyCache,
     token: &VerifiedToken,
@@ -111,7 +118,7 @@ pub fn build_userinfo(
 /// Builds the claims that these scopes release about a user to a client that gets no tokens. Groups are in `groups` for
 /// every profile.
 pub(crate) fn build_claims_without_token(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     ActiveUserGrant { client, user }: ActiveUserGrant,
     scopes: &ScopeList,

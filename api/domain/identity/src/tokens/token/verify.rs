@@ -169,7 +169,7 @@ impl VerifiedToken {
 /// # Errors
 /// Inner error: see [`TokenVerificationError`]. Outer error: when storage fails.
 pub fn verify(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     keys: &KeyCache,
     token: &str,
@@ -181,7 +181,9 @@ pub fn verify(
     let Ok(verifier) = keys.verifier(read, &realm.key, &kid)? else {
         return Ok(Err(TokenVerificationError::UnknownKey));
     };
-    let claims = match verifier.verify::<AccessClaims>(token, realm.row.expected_issuer(token, read.now())) {
+    let claims = match verifier
+        .verify::<AccessClaims>(token, realm.row.expected_issuer(token, realm.row.issuer_check_time(read)))
+    {
         Ok(claims) => claims,
         Err(error) => return Ok(Err(error)),
     };

@@ -11,7 +11,7 @@ mod tests;
 
 use std::fmt;
 
-use raft_store_core::{AbortError, Read, StoredRecord};
+use raft_store_core::{AbortError, Read, StoredRecord, Timestamp};
 
 use crate::RecordKey as _;
 use crate::authentication::session::Amr;
@@ -114,13 +114,16 @@ impl AccessBlocker {
     /// already read it.
     fn is_present(
         self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: Option<&Realm>,
         user: &StoredRecord<Users>,
     ) -> Result<bool, AbortError> {
         Ok(match self {
             Self::Suspended => user.row.status != UserStatus::Active.to_stored(),
-            Self::Expired => user::has_expired(&user.row, read.now()) && !expiry::is_in_grace_period(read, user)?,
+            Self::Expired => {
+                user::expiry_time(&user.row).is_some_and(|end| read.has_passed(end))
+                    && !expiry::is_in_grace_period(read, user)?
+            }
             Self::Unconfirmed => identity_source::is_unconfirmed(read, user)?,
             Self::TemporaryPassword => password::is_temporary(read, user.realm_id(), user.id())?,
             Self::FactorNotVerified => !factor::get(read, user.realm_id(), user.id())?.is_empty(),
@@ -139,7 +142,7 @@ impl AccessBlocker {
                     Some(realm) => realm.rules,
                     None => realm::get(read, user.realm_id())?.and_then(|realm| realm.row.rules),
                 };
-                aup.is_some_and(|aup| aup.is_blocked(&user.row, read.now()))
+                aup.and_then(|aup| aup.blocked_from_ms(&user.row)).is_some_and(|from| read.has_passed(Timestamp(from)))
             }
             // These depend on the request, so `sign_in_rule` and `hook` decide them.
             Self::HookPending | Self::DeniedByRule => false,
@@ -167,7 +170,7 @@ impl fmt::Display for AccessBlocker {
 /// # Errors
 /// When storage fails.
 pub fn find(
-    read: &impl Read,
+    read: &dyn Read,
     user: &StoredRecord<Users>,
     method: AccessMethod,
 ) -> Result<Option<AccessBlocker>, AbortError> {
@@ -180,7 +183,7 @@ pub fn find(
 /// # Errors
 /// When storage fails.
 pub fn find_after_proof(
-    read: &impl Read,
+    read: &dyn Read,
     user: &StoredRecord<Users>,
     proofs: &[Amr],
 ) -> Result<Option<AccessBlocker>, AbortError> {
@@ -189,7 +192,7 @@ pub fn find_after_proof(
 
 /// Works like [`find_after_proof`]. On a trusted device, the user need not present their second factor.
 pub(crate) fn find_on_device(
-    read: &impl Read,
+    read: &dyn Read,
     user: &StoredRecord<Users>,
     proofs: &[Amr],
     is_trusted: bool,
@@ -210,7 +213,7 @@ pub(crate) fn find_on_device(
 /// Works like [`find`], for a caller that has already read the realm from the same state, so that it is not read
 /// again.
 pub(crate) fn find_in_realm(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &Realm,
     user: &StoredRecord<Users>,
     method: AccessMethod,
@@ -222,7 +225,7 @@ pub(crate) fn find_in_realm(
 /// AUP remains, and can be viewed and revoked; [`token::decide`](crate::tokens::token::decide()) determines whether a token is
 /// issued for it now.
 pub(crate) fn find_for_existing_grant(
-    read: &impl Read,
+    read: &dyn Read,
     user: &StoredRecord<Users>,
     method: AccessMethod,
 ) -> Result<Option<AccessBlocker>, AbortError> {
@@ -231,7 +234,7 @@ pub(crate) fn find_for_existing_grant(
 
 /// Returns every blocker that applies to a user, whichever access methods it blocks.
 pub(crate) fn find_all(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &Realm,
     user: &StoredRecord<Users>,
 ) -> Result<Vec<AccessBlocker>, AbortError> {
@@ -243,7 +246,7 @@ pub(crate) fn find_all(
 }
 
 fn find_first(
-    read: &impl Read,
+    read: &dyn Read,
     realm: Option<&Realm>,
     user: &StoredRecord<Users>,
     is_relevant: impl Fn(AccessBlocker) -> bool,

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use raft_store_core::{AbortError, Read, StoredRecord, Table, View};
+use raft_store_core::{AbortError, Read, StoredRecord, Table, Timestamp, View};
 
 use super::kind::{Role, RoleHolder};
 use super::record::{ManagerGrantsOfGroup, RoleGrants, RolesOfAllGroups, RolesOfHolder};
@@ -40,7 +40,7 @@ pub(crate) fn in_user_record(row: &User) -> impl Iterator<Item = Role> + use<> {
 
 /// Returns the roles granted directly to a user or group in [`RoleGrants`].
 pub(super) fn direct_grants(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     holder: RoleHolder,
 ) -> Result<Vec<EffectiveRole>, AbortError> {
@@ -51,10 +51,7 @@ pub(super) fn direct_grants(
 }
 
 /// Returns the roles of all groups in a realm, each with its group.
-pub(super) fn list_group_grants(
-    read: &impl Read,
-    realm: &RealmId,
-) -> Result<Vec<(GroupId, EffectiveRole)>, AbortError> {
+pub(super) fn list_group_grants(read: &dyn Read, realm: &RealmId) -> Result<Vec<(GroupId, EffectiveRole)>, AbortError> {
     if read.level() < RoleGrants::SINCE {
         return Ok(Vec::new());
     }
@@ -71,15 +68,14 @@ pub(super) fn list_group_grants(
 ///
 /// # Errors
 /// When storage fails.
-pub fn effective_grants(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<EffectiveRole>, AbortError> {
+pub fn effective_grants(read: &dyn Read, realm: &RealmId, user: UserId) -> Result<Vec<EffectiveRole>, AbortError> {
     let mut grants = direct_grants(read, realm, RoleHolder::User(user))?;
     let group_grants = list_group_grants(read, realm)?;
     if group_grants.is_empty() {
         return Ok(grants);
     }
-    let now = read.now();
     let memberships = group::list_memberships(read, realm, user)?;
-    let started = memberships.iter().filter(|membership| membership.row.starts_ms <= now.0);
+    let started = memberships.iter().filter(|membership| read.has_passed(Timestamp(membership.row.starts_ms)));
     let ends: BTreeMap<GroupId, u64> =
         started.map(|membership| (membership.group_id(), membership.row.expires_ms)).collect();
     for (group, role) in group_grants {
@@ -96,7 +92,7 @@ pub fn effective_grants(read: &impl Read, realm: &RealmId, user: UserId) -> Resu
 
 /// Returns the roles that a user has through [`RoleGrants`], or will have once a membership starts.
 pub(crate) fn current_and_future_grants(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: UserId,
 ) -> Result<Vec<Role>, AbortError> {
@@ -117,7 +113,7 @@ pub(crate) fn current_and_future_grants(
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_any_granted_to(read: &impl Read, realm: &RealmId, groups: &[GroupId]) -> Result<bool, AbortError> {
+pub fn is_any_granted_to(read: &dyn Read, realm: &RealmId, groups: &[GroupId]) -> Result<bool, AbortError> {
     Ok(list_group_grants(read, realm)?.iter().any(|(group, _)| groups.contains(group)))
 }
 
@@ -126,7 +122,7 @@ pub fn is_any_granted_to(read: &impl Read, realm: &RealmId, groups: &[GroupId]) 
 /// # Errors
 /// When storage fails.
 pub fn list_for_user(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: &StoredRecord<Users>,
 ) -> Result<Vec<EffectiveRole>, AbortError> {
@@ -142,7 +138,7 @@ pub fn list_for_user(
 ///
 /// # Errors
 /// When storage fails.
-pub fn groups_managed_by(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<GroupId>, AbortError> {
+pub fn groups_managed_by(read: &dyn Read, realm: &RealmId, user: UserId) -> Result<Vec<GroupId>, AbortError> {
     let mut groups: BTreeSet<GroupId> = group::list_managed_by(read, realm, user)?.into_iter().collect();
     groups.extend(effective_grants(read, realm, user)?.into_iter().filter_map(|grant| grant.role.group()));
     Ok(groups.into_iter().collect())
@@ -153,7 +149,7 @@ pub fn groups_managed_by(read: &impl Read, realm: &RealmId, user: UserId) -> Res
 /// # Errors
 /// When storage fails.
 pub(crate) fn list_for_group(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     group: GroupId,
 ) -> Result<Vec<EffectiveRole>, AbortError> {
@@ -162,7 +158,7 @@ pub(crate) fn list_for_group(
 
 /// Returns the manager roles for a group that are stored in [`RoleGrants`].
 pub(crate) fn list_manager_grants(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     group: GroupId,
 ) -> Result<Vec<StoredRecord<RoleGrants>>, AbortError> {

@@ -250,7 +250,7 @@ pub fn revoke(
 
 /// Returns whether a user has the role permanently, where earlier releases store it.
 pub(crate) fn has_permanently(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     role: Role,
     user_id: UserId,
@@ -265,7 +265,7 @@ pub(crate) fn has_permanently(
 
 /// Checks that the holder exists, and also the group that a manager role refers to.
 fn check_targets_exist(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     role: Role,
     holder: RoleHolder,
@@ -286,7 +286,7 @@ fn check_targets_exist(
 
 /// Checks that one more grant stays within the limits.
 fn check_limits(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     role: Role,
     holder: RoleHolder,

@@ -3,7 +3,7 @@
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
-use raft_store_core::{AbortError, Read, Revision, StoredRecord, Table, backfill};
+use raft_store_core::{AbortError, Read, Revision, StoredRecord, Table, Timestamp, backfill};
 
 use super::name::RoleName;
 use super::record::{
@@ -29,16 +29,16 @@ pub struct EffectiveAppRole {
 
 /// The application roles that a realm defines. Each application's catalogue is read only once.
 #[derive(Debug)]
-pub struct CatalogueCache<'a, R> {
-    read: &'a R,
+pub struct CatalogueCache<'a> {
+    read: &'a dyn Read,
     realm: &'a RealmId,
     catalogues: BTreeMap<String, RoleCatalogue>,
 }
 
 #[expect(clippy::missing_errors_doc, reason = "these methods fail only when storage fails")]
-impl<'a, R: Read> CatalogueCache<'a, R> {
+impl<'a> CatalogueCache<'a> {
     /// Creates an empty cache that loads catalogues from `read`.
-    pub const fn new(read: &'a R, realm: &'a RealmId) -> Self {
+    pub const fn new(read: &'a dyn Read, realm: &'a RealmId) -> Self {
         Self { read, realm, catalogues: BTreeMap::new() }
     }
 
@@ -115,7 +115,7 @@ impl<'a, R: Read> CatalogueCache<'a, R> {
         let mut held_roles = Vec::new();
         for (holder, via_group, member_until) in holders {
             for StoredRecord { key: (_, _, assigned), row, .. } in list_assignments(read, realm, holder)? {
-                if row.starts_ms > read.now().0 {
+                if !read.has_passed(Timestamp(row.starts_ms)) {
                     continue;
                 }
                 let expires_ms =
@@ -135,7 +135,7 @@ impl<'a, R: Read> CatalogueCache<'a, R> {
     }
 }
 
-fn has_group_assignments(read: &impl Read, realm: &RealmId) -> Result<bool, AbortError> {
+fn has_group_assignments(read: &dyn Read, realm: &RealmId) -> Result<bool, AbortError> {
     Ok(read.level() >= RoleAssignments::SINCE
         && read.epoch::<AssignmentsOfGroups>(&AssignmentsOfGroups::prefix(realm))?.is_some())
 }
@@ -146,7 +146,7 @@ fn has_group_assignments(read: &impl Read, realm: &RealmId) -> Result<bool, Abor
 /// # Errors
 /// When storage fails.
 pub fn list_assignments(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     holder: RoleHolder,
 ) -> Result<Vec<StoredRecord<RoleAssignments>>, AbortError> {
@@ -163,7 +163,7 @@ pub fn list_assignments(
 /// # Errors
 /// When storage fails.
 pub fn list_group_assignments(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     role: &RoleName,
 ) -> Result<Vec<StoredRecord<RoleAssignments>>, AbortError> {
@@ -184,7 +184,7 @@ pub fn list_group_assignments(
 /// # Errors
 /// When storage fails.
 pub fn assigned_to_groups(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     groups: &[GroupId],
 ) -> Result<BTreeSet<RoleName>, AbortError> {
@@ -206,7 +206,7 @@ pub fn assigned_to_groups(
 /// Returns whether a user has all these roles without an expiry. A user who has a role temporarily must not be able to
 /// extend it.
 pub(crate) fn has_permanently(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: UserId,
     roles: &BTreeSet<RoleName>,
@@ -217,7 +217,7 @@ pub(crate) fn has_permanently(
 }
 
 /// Returns whether a user has, or will have, a role that needs approval.
-pub(crate) fn has_role_needing_approval(read: &impl Read, realm: &RealmId, user: UserId) -> Result<bool, AbortError> {
+pub(crate) fn has_role_needing_approval(read: &dyn Read, realm: &RealmId, user: UserId) -> Result<bool, AbortError> {
     let mut catalogues = CatalogueCache::new(read, realm);
     for assigned in list_assignments(read, realm, RoleHolder::User(user))? {
         if catalogues

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{AbortError, Read, RecordSet, StoredRecord, TableId, View, backfill};
+use raft_store_core::{AbortError, RecordSet, StoredRecord, TableId, View, backfill};
 use serde_json::{Value, json};
 
 use super::export_json::{ToExportJson, format_timestamp, object};

@@ -13,7 +13,7 @@ use crate::users::admin_role::{self, Role};
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_manager(read: &impl Read, realm: &RealmId, user: UserId, group: GroupId) -> Result<bool, AbortError> {
+pub fn is_manager(read: &dyn Read, realm: &RealmId, user: UserId, group: GroupId) -> Result<bool, AbortError> {
     let ancestry = load_ancestry(read, realm, group)?.unwrap_or_default();
     for group in &ancestry {
         if read.get::<GroupManagers>(&(realm.clone(), group.id(), user))?.is_some() {
@@ -30,6 +30,6 @@ pub fn is_manager(read: &impl Read, realm: &RealmId, user: UserId, group: GroupI
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_manager_of_any(read: &impl Read, realm: &RealmId, user: UserId) -> Result<bool, AbortError> {
+pub fn is_manager_of_any(read: &dyn Read, realm: &RealmId, user: UserId) -> Result<bool, AbortError> {
     Ok(!list_managed_by(read, realm, user)?.is_empty() || !admin_role::groups_managed_by(read, realm, user)?.is_empty())
 }

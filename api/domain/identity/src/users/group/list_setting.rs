@@ -46,7 +46,7 @@ impl<'a> GroupList<'a> {
     /// When storage fails.
     pub fn resolve(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
     ) -> Result<(Vec<StoredRecord<Groups>>, Vec<&'a str>), AbortError> {
         let mut found: Vec<StoredRecord<Groups>> = Vec::new();
@@ -85,7 +85,7 @@ impl Realm {
 }
 
 /// Returns whether users can request this group when they register.
-pub(crate) fn is_registration_group(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<bool, AbortError> {
+pub(crate) fn is_registration_group(read: &dyn Read, realm: &RealmId, id: GroupId) -> Result<bool, AbortError> {
     let Some(stored) = realm::get(read, realm)? else { return Ok(false) };
     let (groups, _) = stored.row.registration_groups().resolve(read, realm)?;
     Ok(groups.iter().any(|group| group.id() == id))

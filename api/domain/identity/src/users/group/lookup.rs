@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{AbortError, Read, StoredRecord, View};
+use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, View};
 
 use super::name::MAX_DEPTH;
 use super::record::{
@@ -18,7 +18,7 @@ use crate::users::user::{self, Label};
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Option<StoredRecord<Groups>>, AbortError> {
+pub fn get(read: &dyn Read, realm: &RealmId, id: GroupId) -> Result<Option<StoredRecord<Groups>>, AbortError> {
     read.get::<Groups>(&(realm.clone(), id))
 }
 
@@ -27,7 +27,7 @@ pub fn get(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Option<Stor
 /// # Errors
 /// When storage fails.
 pub fn find_by_full_name(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     full_name: &str,
 ) -> Result<Option<StoredRecord<Groups>>, AbortError> {
@@ -49,7 +49,7 @@ pub fn find_by_full_name(
 ///
 /// # Errors
 /// When storage fails.
-pub fn full_name(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Option<String>, AbortError> {
+pub fn full_name(read: &dyn Read, realm: &RealmId, id: GroupId) -> Result<Option<String>, AbortError> {
     Ok(load_ancestry(read, realm, id)?.map(|ancestry| join_names(&ancestry)))
 }
 
@@ -58,7 +58,7 @@ pub fn full_name(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Optio
 /// # Errors
 /// When storage fails.
 pub fn load_ancestry(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: GroupId,
 ) -> Result<Option<Vec<StoredRecord<Groups>>>, AbortError> {
@@ -87,7 +87,7 @@ pub(super) fn join_names(ancestry: &[StoredRecord<Groups>]) -> String {
 /// # Errors
 /// When storage fails.
 pub fn list_subgroups(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     parent: Option<GroupId>,
 ) -> Result<Vec<StoredRecord<Groups>>, AbortError> {
@@ -164,7 +164,7 @@ pub fn list_members(
 /// # Errors
 /// When storage fails.
 pub fn list_memberships(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: UserId,
 ) -> Result<Vec<StoredRecord<Memberships>>, AbortError> {
@@ -191,9 +191,8 @@ pub struct EffectiveGroup {
 ///
 /// # Errors
 /// When storage fails.
-pub fn effective_groups(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<EffectiveGroup>, AbortError> {
-    let now = read.now();
-    let has_started = |membership: &Membership| membership.starts_ms <= now.0;
+pub fn effective_groups(read: &dyn Read, realm: &RealmId, user: UserId) -> Result<Vec<EffectiveGroup>, AbortError> {
+    let has_started = |membership: &Membership| read.has_passed(Timestamp(membership.starts_ms));
     let started: BTreeMap<GroupId, u64> = list_memberships(read, realm, user)?
         .into_iter()
         .filter(|membership| has_started(&membership.row))
@@ -238,7 +237,7 @@ fn effective_full_name(groups: &BTreeMap<GroupId, Group>, id: GroupId) -> Option
 /// # Errors
 /// When storage fails.
 pub fn list_managers(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     group: GroupId,
 ) -> Result<Vec<StoredRecord<GroupManagers>>, AbortError> {
@@ -249,7 +248,7 @@ pub fn list_managers(
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_managed_by(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<GroupId>, AbortError> {
+pub fn list_managed_by(read: &dyn Read, realm: &RealmId, user: UserId) -> Result<Vec<GroupId>, AbortError> {
     let managed = read.all::<GroupsManagedBy>(&(realm.clone(), user))?;
     Ok(managed.into_iter().map(|stored| stored.group_id()).collect())
 }

@@ -111,7 +111,7 @@ impl JoinPlan {
     /// Checks that a caller who manages `group` may make the changes.
     fn authorize(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &RealmId,
         user: UserId,
         group: GroupId,
@@ -218,7 +218,7 @@ pub fn add_member(
 /// # Errors
 /// When the caller lacks permission, or storage fails.
 pub fn authorize_add_member(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: UserId,
     groups: &[GroupId],
@@ -242,7 +242,7 @@ pub fn authorize_add_member(
 /// Plans the writes needed for a user to join the first group of `ancestry` for `period`. `is_descendant` tells
 /// whether another of the user's groups is a descendant of that group.
 pub(super) fn plan_join(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: UserId,
     ancestry: &[StoredRecord<Groups>],

@@ -1,6 +1,6 @@
 //! Removes the memberships and manager roles of a user who is being deleted.
 
-use raft_store_core::{AbortError, Read, Tx};
+use raft_store_core::{AbortError, Tx};
 
 use super::record::{GroupManagers, GroupsManagedBy, GroupsOfUser, Memberships};
 use crate::ids::{RealmId, UserId};

@@ -15,7 +15,7 @@ mod sync_state;
 #[cfg(test)]
 mod golden_test;
 
-use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
+use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Timestamp};
 
 pub use group_binding::{BindingsByExternalId, BindingsOfDirectoryGroup, GroupBinding, GroupBindingKey, GroupBindings};
 pub use posted_response::{PostedSamlResponse, PostedSamlResponses};
@@ -39,7 +39,7 @@ pub const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 /// # Errors
 /// When storage fails.
 pub fn get(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: &SourceId,
 ) -> Result<Option<StoredRecord<IdentitySources>>, AbortError> {
@@ -50,7 +50,7 @@ pub fn get(
 ///
 /// # Errors
 /// When storage fails.
-pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<IdentitySources>>, AbortError> {
+pub fn list(read: &dyn Read, realm: &RealmId) -> Result<Vec<StoredRecord<IdentitySources>>, AbortError> {
     if read.level() < SINCE { Ok(Vec::new()) } else { read.all::<SourcesOfRealm>(realm) }
 }
 
@@ -59,13 +59,13 @@ pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<Identi
 ///
 /// # Errors
 /// When storage fails.
-pub fn password_source(read: &impl Read, user: &StoredRecord<Users>) -> Result<Option<SourceId>, AbortError> {
+pub fn password_source(read: &dyn Read, user: &StoredRecord<Users>) -> Result<Option<SourceId>, AbortError> {
     let Some(id) = user.row.source_id()? else { return Ok(None) };
     Ok(get(read, user.realm_id(), &id)?.is_some_and(|source| source.row.checks_passwords).then_some(id))
 }
 
 /// Returns whether a user's identity source is deleted, no longer lists them, or last authenticated them too long ago.
-pub(crate) fn is_unconfirmed(read: &impl Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
+pub(crate) fn is_unconfirmed(read: &dyn Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
     let (Some(managed), Some(id)) = (&user.row.managed, user.row.source_id()?) else { return Ok(false) };
     if managed.missing {
         return Ok(true);
@@ -73,12 +73,12 @@ pub(crate) fn is_unconfirmed(read: &impl Read, user: &StoredRecord<Users>) -> Re
     Ok(match get(read, user.realm_id(), &id)?.map(|source| source.row.login_validity_ms) {
         None => true,
         Some(0) => false,
-        Some(validity_ms) => managed.authenticated_ms.saturating_add(validity_ms) <= read.now().0,
+        Some(validity_ms) => read.has_passed(Timestamp(managed.authenticated_ms).plus_ms(validity_ms)),
     })
 }
 
 /// Returns the time from which a user must sign in at their identity source again, if the source sets a limit.
-pub(crate) fn login_expiry_ms(read: &impl Read, user: &StoredRecord<Users>) -> Result<Option<u64>, AbortError> {
+pub(crate) fn login_expiry_ms(read: &dyn Read, user: &StoredRecord<Users>) -> Result<Option<u64>, AbortError> {
     let (Some(managed), Some(id)) = (&user.row.managed, user.row.source_id()?) else { return Ok(None) };
     let validity_ms = get(read, user.realm_id(), &id)?.map_or(0, |source| source.row.login_validity_ms);
     Ok((validity_ms != 0).then(|| managed.authenticated_ms.saturating_add(validity_ms)))

@@ -82,7 +82,7 @@ impl Table for SamlRejections {
     }
 }
 
-fn load(read: &impl Read, realm: &RealmId) -> Result<Vec<SamlRejection>, AbortError> {
+fn load(read: &dyn Read, realm: &RealmId) -> Result<Vec<SamlRejection>, AbortError> {
     let stored = if read.level() < SamlRejections::SINCE { None } else { read.get::<SamlRejections>(realm)? };
     let rejections = stored.into_iter().flat_map(|stored| stored.row.rejections);
     Ok(rejections.filter(|rejection| read.now().0 < rejection.last_ms + RETENTION_MS).collect())
@@ -123,7 +123,7 @@ pub(crate) fn record(
 /// # Errors
 /// When the caller lacks permission, or storage fails.
 pub fn list_saml_rejections(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     caller: &Caller,
 ) -> Result<Vec<SamlRejection>, AbortError> {

@@ -60,7 +60,7 @@ impl RecordSet for ScimKeysOfSource {
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_key_valid(read: &impl Read, key: &StoredRecord<ScimKeys>) -> Result<bool, AbortError> {
+pub fn is_key_valid(read: &dyn Read, key: &StoredRecord<ScimKeys>) -> Result<bool, AbortError> {
     Ok(!restore::is_pre_restore(read, key.revision)?)
 }
 
@@ -69,7 +69,7 @@ pub fn is_key_valid(read: &impl Read, key: &StoredRecord<ScimKeys>) -> Result<bo
 /// # Errors
 /// When storage fails.
 pub fn find_valid_key(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: &SourceId,
     hash: &TokenHash,

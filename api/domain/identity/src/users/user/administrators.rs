@@ -9,7 +9,7 @@ use crate::ids::RealmId;
 /// Returns whether the realm would be left without an administrator if this user lost that role or reached an end time.
 /// An administrator with an end time does not replace one without.
 pub(crate) fn is_last_administrator(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: &StoredRecord<Users>,
 ) -> Result<bool, AbortError> {
@@ -25,7 +25,7 @@ pub(crate) fn is_last_administrator(
 ///
 /// # Errors
 /// When storage fails.
-pub fn active_administrators(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+pub fn active_administrators(read: &dyn Read, realm: &RealmId) -> Result<Vec<StoredRecord<Users>>, AbortError> {
     let mut administrators = read.all::<RealmAdministrators>(realm)?;
     administrators.retain(|administrator| is_active(&administrator.row, read.now()));
     Ok(administrators)

@@ -145,7 +145,7 @@ pub fn create(
 }
 
 /// Returns whether a client of the realm has this ID.
-fn is_client(read: &impl Read, realm: &RealmId, id: UserId) -> Result<bool, AbortError> {
+fn is_client(read: &dyn Read, realm: &RealmId, id: UserId) -> Result<bool, AbortError> {
     let client = ClientId::parse(&id.to_string()).map_err(|_| AbortError::corrupt("user id"))?;
     Ok(read.get::<Clients>(&(realm.clone(), client))?.is_some())
 }

@@ -20,7 +20,7 @@ pub(super) fn is_not_deleted(stored: &StoredRecord<Users>) -> bool {
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, id: UserId) -> Result<Option<StoredRecord<Users>>, AbortError> {
+pub fn get(read: &dyn Read, realm: &RealmId, id: UserId) -> Result<Option<StoredRecord<Users>>, AbortError> {
     Ok(read.get::<Users>(&(realm.clone(), id))?.filter(is_not_deleted))
 }
 
@@ -28,7 +28,7 @@ pub fn get(read: &impl Read, realm: &RealmId, id: UserId) -> Result<Option<Store
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_by_name(read: &impl Read, realm: &RealmId, name: &str) -> Result<Option<StoredRecord<Users>>, AbortError> {
+pub fn find_by_name(read: &dyn Read, realm: &RealmId, name: &str) -> Result<Option<StoredRecord<Users>>, AbortError> {
     Ok(read.find::<UserByName>(&(realm.clone(), fold::user_name(name)))?.filter(is_not_deleted))
 }
 
@@ -36,7 +36,7 @@ pub fn find_by_name(read: &impl Read, realm: &RealmId, name: &str) -> Result<Opt
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_by_email(read: &impl Read, realm: &RealmId, email: &str) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+pub fn find_by_email(read: &dyn Read, realm: &RealmId, email: &str) -> Result<Vec<StoredRecord<Users>>, AbortError> {
     let mut users = read.all::<UsersWithEmail>(&(realm.clone(), email_key(email)))?;
     users.retain(is_not_deleted);
     Ok(users)
@@ -60,7 +60,7 @@ pub(crate) fn find_by_external_id(
 /// # Errors
 /// When storage fails.
 pub fn find_by_identity(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     (kind, first, second): IdentityKey,
 ) -> Result<Option<StoredRecord<Users>>, AbortError> {
@@ -87,7 +87,7 @@ pub fn find_by_identity(
 /// # Errors
 /// When storage fails.
 pub fn find_by_certificate(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     certificate: &CertificateIdentity,
 ) -> Result<Option<StoredRecord<Users>>, AbortError> {
@@ -162,5 +162,10 @@ pub fn is_active(row: &User, now: Timestamp) -> bool {
 /// Returns whether the user's end time has passed.
 #[must_use]
 pub fn has_expired(row: &User, now: Timestamp) -> bool {
-    row.end_time_ms != 0 && row.end_time_ms <= now.0
+    expiry_time(row).is_some_and(|end| end <= now)
+}
+
+/// Returns the user's end time, if they have one.
+pub(crate) fn expiry_time(row: &User) -> Option<Timestamp> {
+    (row.end_time_ms != 0).then_some(Timestamp(row.end_time_ms))
 }

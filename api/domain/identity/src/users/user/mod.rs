@@ -59,6 +59,7 @@ pub use end_time::set_end_time;
 pub use equivalent_identity::UsersByCanonicalIdentity;
 pub use labels_and_attributes::{remove_attribute, remove_label, set_attribute, set_label};
 pub use linked_identity::{IdentityKind, LinkIdentityError, UnlinkIdentityError, link_identity, unlink_identity};
+pub(crate) use lookup::expiry_time;
 pub use lookup::is_active;
 pub(crate) use lookup::{
     find_by_certificate, find_by_email, find_by_external_id, find_by_identity, find_by_name, find_by_subject, get,

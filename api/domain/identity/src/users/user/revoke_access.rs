@@ -18,6 +18,6 @@ pub(crate) fn revoke_access(tx: &mut Tx<'_>, user_key: &(RealmId, UserId)) -> Re
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_revoked_since(read: &impl Read, user_key: &(RealmId, UserId), created: Revision) -> Result<bool, AbortError> {
+pub fn is_revoked_since(read: &dyn Read, user_key: &(RealmId, UserId), created: Revision) -> Result<bool, AbortError> {
     Ok(read.marker::<UserNotBefore>(user_key)?.max(read.marker::<RealmNotBefore>(&user_key.0)?) > Some(created))
 }

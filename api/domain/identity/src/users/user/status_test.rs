@@ -1,4 +1,4 @@
-use raft_store_core::{Read, Timestamp, TxDecision};
+use raft_store_core::{Timestamp, TxDecision};
 
 use super::tests::{create_user, find_user, new_user, uid, update_user};
 use super::*;

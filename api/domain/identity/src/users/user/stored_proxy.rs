@@ -97,7 +97,7 @@ pub struct UnsealedProxy {
     created_revision: u64,
 }
 
-fn load(read: &impl Read, key: &(RealmId, UserId)) -> Result<Vec<StoredProxy>, AbortError> {
+fn load(read: &dyn Read, key: &(RealmId, UserId)) -> Result<Vec<StoredProxy>, AbortError> {
     if read.level() < StoredProxies::SINCE {
         return Ok(Vec::new());
     }
@@ -196,7 +196,7 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: UserId, caller: &Caller) -> 
 }
 
 /// Returns the proxies that may still be used. Whatever revokes a user's sessions also ends their proxies.
-pub(crate) fn load_usable(read: &impl Read, user: &StoredRecord<Users>) -> Result<Vec<StoredProxy>, AbortError> {
+pub(crate) fn load_usable(read: &dyn Read, user: &StoredRecord<Users>) -> Result<Vec<StoredProxy>, AbortError> {
     let mut usable = Vec::new();
     for proxy in load(read, &user.key)? {
         let created = Revision(proxy.created_revision);
@@ -215,7 +215,7 @@ pub(crate) fn load_usable(read: &impl Read, user: &StoredRecord<Users>) -> Resul
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_usable(read: &impl Read, user: &StoredRecord<Users>, certificate: &Certificate) -> Result<bool, AbortError> {
+pub fn is_usable(read: &dyn Read, user: &StoredRecord<Users>, certificate: &Certificate) -> Result<bool, AbortError> {
     Ok(certificate.proxy_expires_ms != 0 && load_usable(read, user)?.iter().any(|proxy| proxy.belongs_to(certificate)))
 }
 
@@ -225,7 +225,7 @@ pub fn is_usable(read: &impl Read, user: &StoredRecord<Users>, certificate: &Cer
 /// # Errors
 /// When the caller may not obtain proxies, or storage fails.
 pub fn unseal_for_client(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     client: &AuthenticatedClient,
     issuer: Option<&DistinguishedName>,
@@ -242,7 +242,7 @@ pub fn unseal_for_client(
     proxies.sort_by_key(|proxy| std::cmp::Reverse(proxy.expires_ms));
     let unseal = |proxy: StoredProxy| {
         let pem =
-            String::from_utf8_lossy(&read.open::<StoredProxies>(&user.key, &SealedValue(proxy.sealed))?).into_owned();
+            String::from_utf8_lossy(&read.unseal::<StoredProxies>(&user.key, &SealedValue(proxy.sealed))?).into_owned();
         Ok(UnsealedProxy {
             pem: Zeroizing::new(pem),
             identity: proxy.subject,

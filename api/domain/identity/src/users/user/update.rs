@@ -71,7 +71,7 @@ impl ClassifiedError for UpdateUserError {
 /// Returns the patch with its attributes marked as self-entered, if the caller is a user but not an administrator. Such
 /// a caller may change the attributes that users can edit, but must not grant access with them.
 fn to_unconfirmed(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     patch: &UserPatch,
     caller: &Caller,
@@ -91,7 +91,7 @@ fn to_unconfirmed(
 /// # Errors
 /// When storage fails.
 pub fn replaces_rule_attribute(
-    read: &impl Read,
+    read: &dyn Read,
     user: &StoredRecord<Users>,
     attributes: &[Attribute],
 ) -> Result<bool, AbortError> {

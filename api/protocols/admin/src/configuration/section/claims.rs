@@ -25,7 +25,7 @@ fn parse_definitions(fields: &ItemFields) -> Result<BTreeMap<String, ClaimDefini
 
 /// Omits dynamically registered clients, so that their claims are neither exported nor pruned.
 pub(super) fn list_names(
-    read: &impl Read,
+    read: &dyn Read,
     context: &ConfigContext,
     section: ConfigSection,
 ) -> ConfigResult<Vec<String>> {
@@ -44,7 +44,7 @@ pub(super) fn list_names(
     Ok(names)
 }
 
-pub(super) fn read(read: &impl Read, context: &ConfigContext, owner: &ClaimOwner) -> ConfigResult<Option<StoredItem>> {
+pub(super) fn read(read: &dyn Read, context: &ConfigContext, owner: &ClaimOwner) -> ConfigResult<Option<StoredItem>> {
     let claims = custom_claim::list(read, &context.realm, owner, &context.caller)?;
     let fields: ItemFields = claims.into_iter().map(|(name, claim)| (name, json!(to_request(claim)))).collect();
     Ok((!fields.is_empty()).then(|| StoredItem::new(owner, fields)))

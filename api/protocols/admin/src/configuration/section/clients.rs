@@ -61,7 +61,7 @@ pub(super) fn list_names(view: &View<'_>, context: &ConfigContext, after: Option
     Ok((names, page.last().filter(|_| page.len() == MAX_PAGE).map(|last| last.client_id().to_string())))
 }
 
-pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
+pub(super) fn read(read: &dyn Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
     let Some(stored) = context.authorize_read(read)?.client(&parse_id(name)?)? else { return Ok(None) };
     if stored.row.dynamically_registered {
         return Err(bad_request("This client was registered dynamically and belongs to its registrant").into());

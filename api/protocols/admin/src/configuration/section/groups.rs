@@ -41,7 +41,7 @@ pub(super) fn list_names(view: &View<'_>, context: &ConfigContext, after: Option
     Ok((names, page.last().filter(|_| page.len() == PAGE_SIZE).map(|last| last.id().to_string())))
 }
 
-pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
+pub(super) fn read(read: &dyn Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
     let access = context.authorize_read(read)?;
     let Some(stored) = access.group_by_full_name(name)? else { return Ok(None) };
     let id = stored.id();
@@ -68,7 +68,7 @@ pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> Con
 
 /// Reads the group that `renamed_from` specifies, and adds its current name to the fields.
 pub(super) fn read_renamed(
-    state: &impl Read,
+    state: &dyn Read,
     context: &ConfigContext,
     desired: &ItemFields,
 ) -> ConfigResult<Option<StoredItem>> {

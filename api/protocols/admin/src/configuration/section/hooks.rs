@@ -14,11 +14,11 @@ use crate::hooks::{to_request, to_settings};
 
 const SECRET: &str = "secret";
 
-pub(super) fn list_names(read: &impl Read, context: &ConfigContext) -> ConfigResult<Vec<String>> {
+pub(super) fn list_names(read: &dyn Read, context: &ConfigContext) -> ConfigResult<Vec<String>> {
     Ok(hook::list(read, &context.realm, &context.caller)?.into_keys().collect())
 }
 
-pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
+pub(super) fn read(read: &dyn Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
     let Some(settings) = hook::list(read, &context.realm, &context.caller)?.remove(name) else { return Ok(None) };
     let secrets_set_at_ms = hook::find_secret_time_ms(read, &context.realm, name, &context.caller)?.unwrap_or(0);
     Ok(Some(StoredItem { secrets_set_at_ms, ..StoredItem::new(&name, to_non_empty_fields(&to_request(settings))) }))
@@ -26,7 +26,7 @@ pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> Con
 
 /// Warns of a new hook whose signing key would be generated, because applying files shows no secrets.
 pub(super) fn list_warnings(
-    state: &impl Read,
+    state: &dyn Read,
     context: &ConfigContext,
     desired: &DesiredItem,
     fields: &ItemFields,

@@ -54,14 +54,14 @@ fn non_secret_settings(preset: &'static SourcePreset) -> impl Iterator<Item = &'
         .filter(|entry| entry.kinds.contains(&preset.kind) && entry.value_type != SettingType::Secret)
 }
 
-pub(super) fn list_names(read: &impl Read, context: &ConfigContext) -> ConfigResult<Vec<String>> {
+pub(super) fn list_names(read: &dyn Read, context: &ConfigContext) -> ConfigResult<Vec<String>> {
     Ok(woad_identity_sources::list_source_views(read, &context.load_realm(read)?, &context.caller)?
         .into_iter()
         .map(|entry| entry.id)
         .collect())
 }
 
-pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
+pub(super) fn read(read: &dyn Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
     let Some(status) =
         woad_identity_sources::find_source_view(read, &context.load_realm(read)?, &parse_id(name)?, &context.caller)?
     else {

@@ -92,7 +92,7 @@ pub(super) fn list_names(
 }
 
 pub(super) fn read(
-    read: &impl Read,
+    read: &dyn Read,
     context: &ConfigContext,
     section: ConfigSection,
     name: &str,
@@ -121,7 +121,7 @@ pub(super) fn read(
 /// Reads the stored item that a desired item replaces. For a group that is being renamed, the stored item has a
 /// different name.
 pub(super) fn read_existing(
-    state: &impl Read,
+    state: &dyn Read,
     context: &ConfigContext,
     desired: &DesiredItem,
 ) -> ConfigResult<Option<StoredItem>> {

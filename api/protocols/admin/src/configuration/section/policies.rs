@@ -41,7 +41,7 @@ fn remove_first<T: PartialEq>(items: &mut Vec<T>, target: &T) -> bool {
     items.iter().position(|other| other == target).map(|position| items.remove(position)).is_some()
 }
 
-pub(super) fn read_scope_policies(read: &impl Read, context: &ConfigContext) -> ConfigResult<StoredItem> {
+pub(super) fn read_scope_policies(read: &dyn Read, context: &ConfigContext) -> ConfigResult<StoredItem> {
     let access = context.authorize_read(read)?;
     let mut entries = Vec::new();
     for stored in access.policies()? {
@@ -85,7 +85,7 @@ pub(super) fn write_scope_policies(tx: &mut Tx<'_>, context: &ConfigContext, des
     Ok(())
 }
 
-pub(super) fn read_exchange_policies(read: &impl Read, context: &ConfigContext) -> ConfigResult<StoredItem> {
+pub(super) fn read_exchange_policies(read: &dyn Read, context: &ConfigContext) -> ConfigResult<StoredItem> {
     let to_entry = |stored| ConfigResult::Ok(to_all_fields(&ExchangePolicyView::from_stored(&stored)?.policy));
     Ok(to_list_item(
         context.authorize_read(read)?.exchange_policies()?.into_iter().map(to_entry).collect::<Result<_, _>>()?,
@@ -118,7 +118,7 @@ pub(super) fn list_applications(view: &View<'_>, context: &ConfigContext) -> Con
 }
 
 pub(super) fn read_application_policies(
-    read: &impl Read,
+    read: &dyn Read,
     context: &ConfigContext,
     name: &str,
 ) -> ConfigResult<Option<StoredItem>> {

@@ -38,7 +38,7 @@ fn diff_field(name: &str, stored: &ItemFields, desired: &ItemFields) -> Option<F
     (from != to).then(|| FieldDifference { field: name.to_owned(), from, to })
 }
 
-pub(super) fn read(read: &impl Read, context: &ConfigContext) -> ConfigResult<StoredItem> {
+pub(super) fn read(read: &dyn Read, context: &ConfigContext) -> ConfigResult<StoredItem> {
     let row = context.load_realm(read)?.row;
     let names =
         RealmNamesConfig { display_name: Some(row.display_name), issuer: Some(row.issuer), hosts: Some(row.hosts) };
@@ -54,7 +54,7 @@ pub(super) fn write(tx: &mut Tx<'_>, context: &ConfigContext, desired: &ItemFiel
     Ok(WriteReport { operator_only_changes: compared, ..WriteReport::default() })
 }
 
-pub(super) fn read_settings(read: &impl Read, context: &ConfigContext) -> ConfigResult<StoredItem> {
+pub(super) fn read_settings(read: &dyn Read, context: &ConfigContext) -> ConfigResult<StoredItem> {
     Ok(StoredItem::new(
         &context.realm,
         to_all_fields(&SettingsPatch::from(&with_group_names(read, &context.load_realm(read)?)?.settings()?)),
@@ -86,7 +86,7 @@ pub(super) fn write_settings(
     Ok(written)
 }
 
-pub(super) fn read_aup(read: &impl Read, context: &ConfigContext) -> ConfigResult<Option<StoredItem>> {
+pub(super) fn read_aup(read: &dyn Read, context: &ConfigContext) -> ConfigResult<Option<StoredItem>> {
     Ok(aup::get(read, &context.realm)?.map(|aup::AcceptableUsePolicy { document: row, terms }| {
         let url = row.url;
         let text = row.text;

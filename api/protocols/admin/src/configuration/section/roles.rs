@@ -23,7 +23,7 @@ pub(super) fn list_names(view: &View<'_>, context: &ConfigContext) -> ConfigResu
     Ok(role::list(view, &context.realm, None, &context.caller)?.into_iter().map(|entry| entry.role).collect())
 }
 
-pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
+pub(super) fn read(read: &dyn Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
     let role_name = role::parse_name(name)?;
     if role_name.to_string() != name {
         return Err(bad_request(format!("This role's name must be written as {role_name}")).into());

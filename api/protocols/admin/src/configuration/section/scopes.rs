@@ -18,15 +18,15 @@ struct ScopeConfig {
     path: bool,
 }
 
-fn find(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredRecord<RealmScopes>>> {
+fn find(read: &dyn Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredRecord<RealmScopes>>> {
     Ok(realm_scope::list(read, &context.realm)?.into_iter().find(|scope| scope.row.value == name))
 }
 
-pub(super) fn list_names(read: &impl Read, context: &ConfigContext) -> ConfigResult<Vec<String>> {
+pub(super) fn list_names(read: &dyn Read, context: &ConfigContext) -> ConfigResult<Vec<String>> {
     Ok(realm_scope::list(read, &context.realm)?.into_iter().map(|scope| scope.row.value).collect())
 }
 
-pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
+pub(super) fn read(read: &dyn Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
     Ok(find(read, context, name)?.map(|StoredRecord { key, row, .. }| {
         let scope = ScopeConfig {
             description: row.description,

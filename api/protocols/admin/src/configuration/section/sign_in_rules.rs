@@ -25,7 +25,7 @@ fn parse_owner(name: &str) -> Result<Option<ClientId>, Problem> {
 }
 
 /// Omits dynamically registered clients, so that their rules are neither exported nor pruned.
-pub(super) fn list_clients(read: &impl Read, context: &ConfigContext) -> ConfigResult<Vec<String>> {
+pub(super) fn list_clients(read: &dyn Read, context: &ConfigContext) -> ConfigResult<Vec<String>> {
     let access = context.authorize_read(read)?;
     let mut names = Vec::new();
     for id in sign_in_rule::list_clients(read, &context.realm, &context.caller)? {
@@ -35,7 +35,7 @@ pub(super) fn list_clients(read: &impl Read, context: &ConfigContext) -> ConfigR
     Ok(names)
 }
 
-pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
+pub(super) fn read(read: &dyn Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
     let client = parse_owner(name)?;
     let rules = to_rules(sign_in_rule::list(read, &context.realm, client.as_ref(), &context.caller)?);
     let audit_object = sign_in_rule::format_audit_object(client.as_ref());

@@ -8,11 +8,11 @@ use woad_identity::transaction_step::TransactionStep as _;
 use crate::configuration::item::{ConfigContext, ConfigResult, StoredItem, parse_fields, to_non_empty_fields};
 use crate::workload_issuers::{to_record, to_request};
 
-pub(super) fn list_names(read: &impl Read, context: &ConfigContext) -> ConfigResult<Vec<String>> {
+pub(super) fn list_names(read: &dyn Read, context: &ConfigContext) -> ConfigResult<Vec<String>> {
     Ok(workload::list(read, &context.realm, &context.caller)?.into_iter().map(|(name, _)| name).collect())
 }
 
-pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
+pub(super) fn read(read: &dyn Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
     let issuer = workload::list(read, &context.realm, &context.caller)?.into_iter().find(|(other, _)| other == name);
     Ok(issuer.map(|(name, row)| StoredItem::new(&name, to_non_empty_fields(&to_request(row)))))
 }

@@ -51,7 +51,7 @@ fn parse_group_id(path: &IdPath) -> Result<GroupId, IamError> {
 /// Loads a group, if the caller has this permission.
 fn load_group(
     call: &AuthenticatedCall,
-    read: &impl Read,
+    read: &dyn Read,
     permission: Permission,
     id: GroupId,
 ) -> Result<StoredRecord<Groups>, HandlerError<IamError>> {

@@ -77,7 +77,7 @@ pub(super) fn user_label(user: &StoredRecord<Users>) -> String {
 /// actions.
 pub(super) fn is_allowed(
     request: &AuthenticatedRequest,
-    read: &impl Read,
+    read: &dyn Read,
     permission: Permission,
 ) -> Result<bool, AbortError> {
     match access::authorize(read, request.realm(), &request.caller, permission) {

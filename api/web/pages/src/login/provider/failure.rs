@@ -92,7 +92,7 @@ type FailureMessage = (String, Option<Safe<String>>);
 /// Returns the message for the sign-in page, if its URL specifies a failure.
 pub(in crate::login) fn failure_message(
     page_request: &PageRequest,
-    read: &impl Read,
+    read: &dyn Read,
 ) -> Result<Option<FailureMessage>, AbortError> {
     let query = &page_request.call.query;
     let Some(failure) =

@@ -22,7 +22,7 @@ use crate::{language_switcher, layout, support};
 /// Returns the unlinked identity that this browser has authenticated at a provider.
 pub(crate) fn read_unlinked_identity(
     page_request: &PageRequest,
-    read: &impl Read,
+    read: &dyn Read,
 ) -> Result<Option<UnlinkedIdentity>, AbortError> {
     UnlinkedIdentity::from_cookie(
         read,

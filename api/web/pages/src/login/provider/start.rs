@@ -57,7 +57,7 @@ pub(crate) fn repeat_url(source: &SourceConfig, issuer: &str, continuation: &str
 /// Returns the sign-in URL for a user who has this account at a provider.
 pub(crate) fn sign_in_url_for(
     page_request: &PageRequest,
-    read: &impl Read,
+    read: &dyn Read,
     account: Option<&LinkedIdentity>,
 ) -> Result<String, AbortError> {
     let continuation = saved_target::load_continuation(page_request, read)?;
@@ -72,7 +72,7 @@ pub(crate) fn sign_in_url_for(
 /// for other users.
 pub(crate) fn list_buttons(
     page_request: &PageRequest,
-    read: &impl Read,
+    read: &dyn Read,
     continuation: Option<&str>,
     first: Option<&str>,
 ) -> Result<Vec<ProviderButton>, AbortError> {
@@ -102,7 +102,7 @@ pub(crate) fn list_buttons(
 /// Returns a redirect to the provider with this issuer or entity ID, if there is one.
 pub(in crate::login) fn redirect_to_hinted(
     page_request: &PageRequest,
-    read: &impl Read,
+    read: &dyn Read,
     issuer: Option<&str>,
     continuation: &str,
 ) -> Result<Option<Response>, AbortError> {
@@ -118,7 +118,7 @@ pub(in crate::login) fn redirect_to_hinted(
 
 fn load_requirements(
     page_request: &PageRequest,
-    read: &impl Read,
+    read: &dyn Read,
     return_target: Option<&ReturnTarget>,
 ) -> Result<LoginRequirements, AbortError> {
     let mut requirements = match return_target.and_then(ReturnTarget::request) {

@@ -20,14 +20,14 @@ use crate::saml::page::{SIGNED_OUT_URL, generate_message_id, render_external_log
 const REQUEST: &str = "SAMLRequest";
 const ROUND: &str = "round";
 
-fn round_url(read: &impl Read, realm: &RealmId, round: &LogoutRound) -> Result<String, AbortError> {
+fn round_url(read: &dyn Read, realm: &RealmId, round: &LogoutRound) -> Result<String, AbortError> {
     Ok(format!("{LOGOUT_PATH}?{ROUND}={}", round.to_continuation(read, realm)?))
 }
 
 /// Returns the URL that leads to `next` by way of the applications that only the browser can notify of this session's
 /// termination.
 pub(crate) fn front_channel_logout_url(
-    read: &impl Read,
+    read: &dyn Read,
     session: &LiveSession,
     next: &str,
 ) -> Result<String, AbortError> {

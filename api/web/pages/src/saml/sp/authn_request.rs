@@ -110,7 +110,7 @@ pub(crate) async fn send_request(
 /// Returns the identity source at which a sign-in at this IdP starts: one that has it, or else one that can query it.
 pub(super) fn find_source_of(
     page_request: &PageRequest,
-    read: &impl Read,
+    read: &dyn Read,
     entity_id: &str,
 ) -> Result<Option<SourceConfig>, AbortError> {
     let realm = &page_request.call.realm.key;
@@ -127,7 +127,7 @@ pub(super) fn find_source_of(
 /// Returns a redirect to the IdP with this entity ID, if an identity source has it or can query it.
 pub(crate) fn redirect_to_hinted(
     page_request: &PageRequest,
-    read: &impl Read,
+    read: &dyn Read,
     entity_id: &str,
     continuation: &str,
 ) -> Result<Option<Response>, AbortError> {

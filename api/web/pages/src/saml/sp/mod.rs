@@ -32,7 +32,7 @@ use crate::path::SourcePath;
 fn find_source(
     page_request: &PageRequest,
     path: Option<&SourcePath>,
-    read: &impl Read,
+    read: &dyn Read,
 ) -> Result<Option<Arc<SourceConnector>>, AbortError> {
     let realm = &page_request.call.realm.key;
     let id = match path {

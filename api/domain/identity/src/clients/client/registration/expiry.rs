@@ -63,7 +63,7 @@ fn retention_ms(client: &Client, realm: &StoredRecord<Realms>) -> u64 {
 ///
 /// # Errors
 /// When storage fails.
-pub fn has_administrator_decision(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
+pub fn has_administrator_decision(read: &dyn Read, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
     let Some(StoredRecord { row, .. }) = client::get(read, realm, id)? else { return Ok(false) };
     if row.document.is_none() {
         return Ok(row.restrict_access || row.has_extensions() || row.logo_hash.is_some());

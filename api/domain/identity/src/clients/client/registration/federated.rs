@@ -103,7 +103,7 @@ pub struct FederationMember {
 /// # Errors
 /// When storage fails.
 pub fn load_chain_status(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     id: &ClientId,
 ) -> Result<ChainStatus, AbortError> {
@@ -134,7 +134,7 @@ pub fn load_chain_status(
 /// # Errors
 /// When storage fails.
 pub fn build_member_defaults(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     id: &ClientId,
     cause: &ResolutionCause,

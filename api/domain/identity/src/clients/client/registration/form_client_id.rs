@@ -34,7 +34,7 @@ pub enum FormClientId {
 /// # Errors
 /// When storage fails, or `prefix` cannot begin a client ID.
 pub fn derive_form_client_id(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: UserId,
     idempotency_key: &TokenHash,

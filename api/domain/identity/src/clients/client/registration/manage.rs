@@ -41,12 +41,7 @@ fn matches_hash(hash: &[u8], token: &str) -> bool {
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_registration_token(
-    read: &impl Read,
-    realm: &RealmId,
-    id: &ClientId,
-    token: &str,
-) -> Result<bool, AbortError> {
+pub fn is_registration_token(read: &dyn Read, realm: &RealmId, id: &ClientId, token: &str) -> Result<bool, AbortError> {
     Ok(client::get(read, realm, id)?.is_some_and(|client| accepts_token(&client.row, token)))
 }
 
@@ -61,7 +56,7 @@ fn accepts_token(client: &Client, token: &str) -> bool {
 /// Inner error: see [`RegistrationError`]. Outer error: when storage fails, or the caller's token or session is
 /// insufficient.
 pub fn load_authorized(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     request: ManagementRequest<'_>,
     caller: &Caller,

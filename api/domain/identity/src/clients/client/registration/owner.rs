@@ -16,7 +16,7 @@ pub const MAX_CLIENTS_PER_USER: usize = 100;
 /// Maximum number of owners of a client. All of them are deleted with it, in one transaction.
 pub const MAX_OWNERS: usize = 10;
 
-pub(crate) fn list_owners(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<Vec<UserId>, AbortError> {
+pub(crate) fn list_owners(read: &dyn Read, realm: &RealmId, client: &ClientId) -> Result<Vec<UserId>, AbortError> {
     if !are_tables_available(read) {
         return Ok(Vec::new());
     }
@@ -27,7 +27,7 @@ pub(crate) fn list_owners(read: &impl Read, realm: &RealmId, client: &ClientId) 
 /// Returns the owners on whose behalf a client may get tokens for itself: all except those who became owners only by
 /// consenting.
 pub(crate) fn list_accountable_owners(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     client: &ClientId,
 ) -> Result<Vec<UserId>, AbortError> {
@@ -39,7 +39,7 @@ pub(crate) fn list_accountable_owners(
 }
 
 /// Returns the clients that a user owns.
-pub(crate) fn list_owned_clients(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<ClientId>, AbortError> {
+pub(crate) fn list_owned_clients(read: &dyn Read, realm: &RealmId, user: UserId) -> Result<Vec<ClientId>, AbortError> {
     if !are_tables_available(read) {
         return Ok(Vec::new());
     }
@@ -48,7 +48,7 @@ pub(crate) fn list_owned_clients(read: &impl Read, realm: &RealmId, user: UserId
 }
 
 /// Whether a user owns the maximum number of clients.
-pub(super) fn is_at_client_limit(read: &impl Read, realm: &RealmId, user: UserId) -> Result<bool, AbortError> {
+pub(super) fn is_at_client_limit(read: &dyn Read, realm: &RealmId, user: UserId) -> Result<bool, AbortError> {
     Ok(read.count_bound::<ClientsOfOwner>(&(realm.clone(), user))? >= MAX_CLIENTS_PER_USER)
 }
 

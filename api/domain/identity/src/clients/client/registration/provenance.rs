@@ -16,7 +16,7 @@ pub(super) const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
 /// Checks an update by an owner or by the holder of the registration access token, and records the scopes that they
 /// chose.
 pub(super) fn record_owner_update(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &Realm,
     known_scopes: &[KnownScope],
     old: &Client,
@@ -50,7 +50,7 @@ pub(super) fn record_owner_update(
 
 /// Records an administrator's update in `new`, unless `patch` sets the locks or the owners' scopes itself.
 pub(in crate::clients::client) fn record_administrator_update(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &Realm,
     StoredRecord { key, row: old, .. }: &StoredRecord<Clients>,
     patch: &ClientPatch,

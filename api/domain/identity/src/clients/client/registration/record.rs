@@ -13,7 +13,7 @@ use crate::tables;
 const SINCE: ClusterLevel = ClusterLevel(2);
 
 /// Whether these tables can be read and written yet.
-pub(super) fn are_tables_available(read: &impl Read) -> bool {
+pub(super) fn are_tables_available(read: &dyn Read) -> bool {
     read.level() >= SINCE
 }
 
@@ -141,7 +141,7 @@ impl Index for RegistrationsByExpiry {
 
 /// Returns a client's registration record, or `None` if an administrator or operator created the client.
 pub(crate) fn load_registration(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     client: &ClientId,
 ) -> Result<Option<ClientRegistration>, AbortError> {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use prost::Message as _;
 use raft_store_core::audit::StoredEvent;
-use raft_store_core::{AbortError, AuditChain, Read as _, View};
+use raft_store_core::{AbortError, AuditChain, View};
 
 use super::lookup::OpenedPart;
 use super::record::{ArchivedPart, event_key};

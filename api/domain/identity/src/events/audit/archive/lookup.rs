@@ -36,7 +36,7 @@ impl fmt::Debug for OpenedPart {
 impl OpenedPart {
     fn open(view: &View<'_>, chain: &AuditChain, row: ArchivedPart) -> Result<Self, AbortError> {
         let secret =
-            view.open::<ArchivedParts>(&event_key(chain, row.last_event), &SealedValue(row.sealed_key.clone()))?;
+            view.unseal::<ArchivedParts>(&event_key(chain, row.last_event), &SealedValue(row.sealed_key.clone()))?;
         let key =
             <[u8; 32]>::try_from(secret.as_slice()).map_err(|_| AbortError::corrupt("key of an archived part"))?;
         let pending_erasures = list_pending_erasures(view, chain, &row)?;
@@ -55,7 +55,7 @@ impl ArchivedPart {
 }
 
 /// Returns the number of a chain's last archived event, or `None` if it has no parts.
-pub(in crate::events::audit) fn last_archived(read: &impl Read, chain: &AuditChain) -> Result<Option<u64>, AbortError> {
+pub(in crate::events::audit) fn last_archived(read: &dyn Read, chain: &AuditChain) -> Result<Option<u64>, AbortError> {
     let archive = Archive::load(read, chain)?;
     Ok((archive.parts > 0).then_some(archive.last_event))
 }

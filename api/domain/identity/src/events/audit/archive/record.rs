@@ -40,7 +40,7 @@ impl Table for Archives {
 }
 
 impl Archive {
-    pub(super) fn load(read: &impl Read, chain: &AuditChain) -> Result<Self, AbortError> {
+    pub(super) fn load(read: &dyn Read, chain: &AuditChain) -> Result<Self, AbortError> {
         if read.level() < Archives::SINCE {
             return Ok(Self::default());
         }

@@ -122,7 +122,7 @@ pub fn has_failures(view: &View<'_>) -> Result<bool, AbortError> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn load_failure(read: &impl Read, chain: &AuditChain, job: &str) -> Result<Option<String>, AbortError> {
+pub fn load_failure(read: &dyn Read, chain: &AuditChain, job: &str) -> Result<Option<String>, AbortError> {
     if read.level() < ArchiveFailures::SINCE {
         return Ok(None);
     }

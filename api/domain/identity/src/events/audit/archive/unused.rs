@@ -11,7 +11,7 @@ use super::record::{ArchivedParts, UnusedObject, UnusedObjects};
 const MAX_UPLOAD_MS: u64 = 60 * 60 * 1000;
 
 /// Returns whether an object that was uploaded from `started_at` on may become a part.
-pub(super) fn can_be_recorded(read: &impl Read, object: &str, started_at: Timestamp) -> Result<bool, AbortError> {
+pub(super) fn can_be_recorded(read: &dyn Read, object: &str, started_at: Timestamp) -> Result<bool, AbortError> {
     Ok(read.now() < started_at.plus_ms(MAX_UPLOAD_MS) && read.get::<UnusedObjects>(&object.to_owned())?.is_none())
 }
 
@@ -19,7 +19,7 @@ pub(super) fn can_be_recorded(read: &impl Read, object: &str, started_at: Timest
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_object_in_use(read: &impl Read, object: &str, part: Option<&(String, u64)>) -> Result<bool, AbortError> {
+pub fn is_object_in_use(read: &dyn Read, object: &str, part: Option<&(String, u64)>) -> Result<bool, AbortError> {
     let stored = part.map(|key| read.get::<ArchivedParts>(key)).transpose()?.flatten();
     Ok(stored.is_some_and(|stored| stored.row.object == object))
 }

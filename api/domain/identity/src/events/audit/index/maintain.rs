@@ -25,7 +25,7 @@ enum IndexStep {
     RemoveFirst,
 }
 
-fn find_step(read: &impl Read, chain: &AuditChain, range: IndexedRange) -> Result<Option<IndexStep>, AbortError> {
+fn find_step(read: &dyn Read, chain: &AuditChain, range: IndexedRange) -> Result<Option<IndexStep>, AbortError> {
     if read.level() < IndexEntries::SINCE {
         return Ok(None);
     }
@@ -140,7 +140,7 @@ pub(in crate::events::audit) fn update_event(
 
 /// Returns the number of the first indexed event. Only the events before it may be pruned.
 pub(in crate::events::audit) fn first_indexed_event(
-    read: &impl Read,
+    read: &dyn Read,
     chain: &AuditChain,
 ) -> Result<Option<u64>, AbortError> {
     Ok(IndexedRange::load(read, chain)?.events().next())

@@ -70,7 +70,7 @@ impl Table for IndexedRanges {
 }
 
 impl IndexedRange {
-    pub(super) fn load(read: &impl Read, chain: &AuditChain) -> Result<Self, AbortError> {
+    pub(super) fn load(read: &dyn Read, chain: &AuditChain) -> Result<Self, AbortError> {
         if read.level() < IndexedRanges::SINCE {
             return Ok(Self::default());
         }

@@ -1,6 +1,6 @@
 //! Resolves the users, clients and groups that an event refers to, in the format of INDIGO IAM's log fields.
 
-use raft_store_core::{EvaluatedTx, Read, Table};
+use raft_store_core::{EvaluatedTx, Table};
 use serde_json::{Value, json};
 
 use crate::clients::client::{self, Clients};

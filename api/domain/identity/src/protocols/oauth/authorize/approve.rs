@@ -166,7 +166,7 @@ fn store_consent(
 /// # Errors
 /// When storage fails.
 pub fn deny(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     request: &AuthorizationRequest,
 ) -> Result<AuthorizeDecision, AbortError> {

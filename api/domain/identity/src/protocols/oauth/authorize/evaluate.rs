@@ -106,7 +106,7 @@ pub struct AuthorizeContext<'a> {
 /// # Errors
 /// When storage fails.
 pub fn evaluate_error(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     redirect_error: &AuthorizeRedirectError,
     document: Option<&FetchedDocument>,
@@ -123,7 +123,7 @@ pub fn evaluate_error(
 /// # Errors
 /// Inner error: an error that is shown only to the user. Outer error: when storage fails.
 pub fn resolve_redirect_uri(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     request: &AuthorizationRequest,
 ) -> Result<Result<String, AuthorizePageError>, AbortError> {
@@ -134,7 +134,7 @@ pub fn resolve_redirect_uri(
 /// Rejects a well-formed request. The error is returned to the client if the client is valid and the redirect URI is
 /// its own.
 pub(super) fn reject_request(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     request: &AuthorizationRequest,
     error: AuthorizeError,
@@ -151,7 +151,7 @@ pub(super) fn reject_request(
 /// # Errors
 /// When storage fails.
 pub fn evaluate(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     context: &AuthorizeContext<'_>,
 ) -> Result<AuthorizeDecision, AbortError> {
@@ -161,7 +161,7 @@ pub fn evaluate(
 
 /// Like [`evaluate`]. `just_consented` is `true` if the user has just given their consent.
 pub(super) fn evaluate_with(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     context: &AuthorizeContext<'_>,
     just_consented: bool,
@@ -300,7 +300,7 @@ fn check_transport(client: &Client, target: &ResponseTarget, request: &Authoriza
 /// Admits a session's user to a client, and returns the scopes that they can grant it. The sign-in rules come last,
 /// because they can read those scopes.
 pub(crate) fn admit_session(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     client: &StoredRecord<Clients>,
     session: &LiveSession,
@@ -325,7 +325,7 @@ pub(crate) fn admit_session(
 /// satisfies the client, the request and the realm's current settings. A request can only raise the requirements of the
 /// other two, because anyone can change it in the browser's URL.
 fn check_admission(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &Realm,
     client: &StoredRecord<Clients>,
     session: &LiveSession,
@@ -350,7 +350,7 @@ fn check_admission(
 /// Whether a user needs a second factor for the client and the audiences, whatever the request asks for. The
 /// trusted device with the token hash `device` satisfies the user's and the realm's demand for it, but not a client's.
 pub(crate) fn needs_second_factor(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &Realm,
     client: &StoredRecord<Clients>,
     user: &StoredRecord<Users>,
@@ -380,7 +380,7 @@ pub(crate) fn check_scopes(
 
 /// Returns the scopes that a user can grant a client with this request. The list is never empty.
 fn grantable_scopes(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     client: &StoredRecord<Clients>,
     user: UserId,
@@ -412,7 +412,7 @@ fn has_signed_in_since_request(session: &LiveSession, context: &AuthorizeContext
 /// Returns whether a session belongs to the requested user, and its sign-in is recent enough for the request and the
 /// client.
 pub(crate) fn is_session_acceptable(
-    read: &impl Read,
+    read: &dyn Read,
     client: &Client,
     session: &LiveSession,
     context: &AuthorizeContext<'_>,

@@ -63,7 +63,7 @@ impl SignedRequest {
     /// Inner error: see [`AuthorizeRequestError`]. Outer error: when storage fails.
     pub fn verify(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         fetched: Option<&FetchedKeys>,
     ) -> Result<Result<ParsedRequest, AuthorizeRequestError>, AbortError> {

@@ -34,7 +34,7 @@ impl LoginRequirements {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn from_request(read: &impl Read, realm: &RealmId, request: &AuthorizationRequest) -> Result<Self, AbortError> {
+    pub fn from_request(read: &dyn Read, realm: &RealmId, request: &AuthorizationRequest) -> Result<Self, AbortError> {
         let Ok(id) = ClientId::parse(request.client_id()) else { return Ok(Self::default()) };
         // A client with a metadata document is not stored before the first consent, but its request still applies.
         let client = client::get(read, realm, &id)?

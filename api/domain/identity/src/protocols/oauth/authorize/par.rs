@@ -115,7 +115,7 @@ pub fn push(
 
 /// Loads a request that is still pending. Requests from before a restore are ignored, because their code may have been
 /// issued since.
-fn load_pending(read: &impl Read, realm: &RealmId, hash: TokenHash) -> Result<Option<PushedRequest>, AbortError> {
+fn load_pending(read: &dyn Read, realm: &RealmId, hash: TokenHash) -> Result<Option<PushedRequest>, AbortError> {
     if read.level() < PushedRequests::SINCE {
         return Ok(None);
     }
@@ -167,7 +167,7 @@ pub fn open_pushed(
 /// # Errors
 /// When storage fails.
 pub fn resume(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     payload: &[u8],
     browser: Option<&TokenHash>,

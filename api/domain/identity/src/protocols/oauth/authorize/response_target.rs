@@ -93,7 +93,7 @@ impl ResponseTarget {
 
 /// Finds a request's client and response target, or returns the error to show to the user.
 pub(super) fn find_client_and_target(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     requested: &RequestedTarget<'_>,
     document: Option<&FetchedDocument>,

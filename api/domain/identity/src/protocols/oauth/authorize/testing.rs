@@ -129,7 +129,7 @@ impl FlowFixture {
         self.fixture.transact(|tx| client::update(tx, &realm, &id(client), patch, &root())).unwrap();
     }
 
-    pub(crate) fn load_session(&self, read: &impl raft_store_core::Read) -> Option<LiveSession> {
+    pub(crate) fn load_session(&self, read: &dyn raft_store_core::Read) -> Option<LiveSession> {
         session::validate(read, &vo(), &self.session.get()).unwrap().ok()
     }
 

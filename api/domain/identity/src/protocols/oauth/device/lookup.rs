@@ -88,7 +88,7 @@ pub(super) fn find(
 
 /// Checks that a code is still awaiting a decision.
 pub(super) fn check_pending(
-    read: &impl Read,
+    read: &dyn Read,
     code: &StoredRecord<DeviceCodes>,
 ) -> Result<Result<(), UserCodeError>, AbortError> {
     let expired = code.row.valid_until_ms <= read.now().0 || restore::is_pre_restore(read, code.revision)?;
@@ -101,7 +101,7 @@ pub(super) fn check_pending(
 
 /// Builds the prompt for a pending code, with the scopes that the user would grant now.
 pub(super) fn build_prompt(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     session: &LiveSession,
     code: &DeviceCode,

@@ -135,7 +135,7 @@ pub fn redeem(
 ///
 /// # Errors
 /// When storage fails.
-pub fn may_be_approved(read: &impl Read, client: &AuthenticatedClient, code: &str) -> Result<bool, AbortError> {
+pub fn may_be_approved(read: &dyn Read, client: &AuthenticatedClient, code: &str) -> Result<bool, AbortError> {
     let Some(hash) = TokenHash::from_presented(code) else { return Ok(false) };
     let Some(code) = read.get::<DeviceCodes>(&(client.realm().clone(), hash))? else { return Ok(false) };
     let is_same_client = code.row.request()?.client_id() == client.id().as_str();

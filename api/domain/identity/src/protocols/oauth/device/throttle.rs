@@ -19,7 +19,7 @@ pub(super) struct UserCodeThrottle<'a> {
 
 impl<'a> UserCodeThrottle<'a> {
     pub(super) fn load(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &'a RealmId,
         user: UserId,
         caller: &'a Caller,
@@ -33,7 +33,7 @@ impl<'a> UserCodeThrottle<'a> {
     }
 
     /// Rejects the attempt while a delay is in force.
-    pub(super) fn check(&self, read: &impl Read) -> Result<(), ThrottledError> {
+    pub(super) fn check(&self, read: &dyn Read) -> Result<(), ThrottledError> {
         let wait = self.counters.iter().map(|counter| counter.row.blocked_until_ms.saturating_sub(read.now().0)).max();
         match wait.unwrap_or_default() {
             0 => Ok(()),

@@ -14,7 +14,7 @@ use crate::tokens::token::IssueTokenError;
 
 /// Finds the policy that permits an exchange between these clients.
 pub(super) fn find_permitting_policy(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     origin: &StoredRecord<Clients>,
     destination: &StoredRecord<Clients>,
@@ -69,7 +69,7 @@ pub type ScopeCheckOutcome = (Scope, Option<ExchangeError>);
 /// # Errors
 /// Inner error: the reason no exchange is permitted at all. Outer error: when storage fails.
 pub fn explain(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     origin: &StoredRecord<Clients>,
     destination: &StoredRecord<Clients>,

@@ -21,7 +21,7 @@ pub(super) struct SubjectToken {
 
 impl SubjectToken {
     pub(super) fn validate(
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         keys: &KeyCache,
         text: &str,
@@ -46,7 +46,7 @@ impl SubjectToken {
     /// the actors of the subject token.
     pub(super) fn build_actor_chain(
         &self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         keys: &KeyCache,
         client: &AuthenticatedClient,

@@ -14,7 +14,7 @@ pub const MAX_PAGE: usize = 200;
 
 /// Validates a family. Returns `None` if its grant is no longer valid.
 pub(crate) fn validate_family(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     family: StoredRecord<RefreshFamilies>,
 ) -> Result<Option<ActiveRefreshToken>, AbortError> {
@@ -24,7 +24,7 @@ pub(crate) fn validate_family(
 
 /// Finds the active refresh token of a grant.
 pub(crate) fn find_by_grant(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: GrantId,
 ) -> Result<Option<ActiveRefreshToken>, AbortError> {
@@ -34,7 +34,7 @@ pub(crate) fn find_by_grant(
 
 /// Lists the active families that a user granted, excluding those from token exchange.
 pub(crate) fn list_for_user(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     user: UserId,
 ) -> Result<Vec<ActiveRefreshToken>, AbortError> {

@@ -1,7 +1,7 @@
 //! The stored record of a refresh family.
 
 use raft_store_core::{
-    AbortError, ClusterLevel, Index, IndexId, Read, RecordSet, SetAccessPath, SetId, Table, TableId, Timestamp, Tx,
+    AbortError, ClusterLevel, Index, IndexId, RecordSet, SetAccessPath, SetId, Table, TableId, Timestamp, Tx,
 };
 
 use crate::ids::{RealmId, UserId};

@@ -179,7 +179,7 @@ fn handle_reuse(
 }
 
 fn authorize_refresh(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
     grant: &Grant,
@@ -231,7 +231,7 @@ fn narrow_scopes(
 
 /// Returns the requested scopes, plus those granted scopes that a requested capability set currently includes.
 fn expand_capability_sets(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
     grant: &Grant,

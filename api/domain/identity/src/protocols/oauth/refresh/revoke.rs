@@ -1,7 +1,7 @@
 //! Refresh token revocation, by the client (RFC 7009) or by grant ID. It also revokes the token's family and the access
 //! tokens of its grant.
 
-use raft_store_core::{AbortError, Read, Tx, TxDecision};
+use raft_store_core::{AbortError, Tx, TxDecision};
 use serde_json::json;
 
 use super::record::RefreshFamilies;

@@ -16,7 +16,6 @@ use crate::users::access_blocker::{AccessBlocker, UserBlockedError};
 use crate::users::user;
 
 fn count_families(flow: &FlowFixture) -> usize {
-    use raft_store_core::Read;
     flow.fixture.store.with_view(|view| view.all::<FamiliesOfUser>(&(vo(), ANNA))).unwrap().len()
 }
 

@@ -74,7 +74,7 @@ fn is_imported(text: &str) -> bool {
 
 /// Derives the grant ID and the stored hash of an imported token from the SHA-256 hash of its text.
 pub(crate) fn derive_imported(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     digest: &[u8; 32],
 ) -> Result<(GrantId, Vec<u8>), AbortError> {
@@ -116,7 +116,7 @@ impl TokenSecret {
 pub(super) struct TagKey(hmac::Key);
 
 impl TagKey {
-    pub(super) fn load(read: &impl Read, realm: &RealmId) -> Result<Self, AbortError> {
+    pub(super) fn load(read: &dyn Read, realm: &RealmId) -> Result<Self, AbortError> {
         let root = hmac::Key::new(hmac::HMAC_SHA256, &load_client_secret_key(read, realm)?);
         let mut context = hmac::Context::with_key(&root);
         // Only the last part can contain a zero byte, so no two realms share a key.

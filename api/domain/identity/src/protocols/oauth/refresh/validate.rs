@@ -65,7 +65,7 @@ impl RefreshTokenLookup {
 
 /// Finds a token's family. Returns `None` if this realm did not issue the token, or if the family has expired or was
 /// revoked.
-pub(super) fn find(read: &impl Read, realm: &RealmId, token: &str) -> Result<Option<RefreshTokenLookup>, AbortError> {
+pub(super) fn find(read: &dyn Read, realm: &RealmId, token: &str) -> Result<Option<RefreshTokenLookup>, AbortError> {
     let key = TagKey::load(read, realm)?;
     let Some((id, secret)) = key.parse(token) else { return Ok(None) };
     let Some(family) = read.get::<RefreshFamilies>(&(realm.clone(), id))? else { return Ok(None) };
@@ -80,12 +80,12 @@ pub(super) fn find(read: &impl Read, realm: &RealmId, token: &str) -> Result<Opt
 }
 
 /// Finds the family of a token, whether or not the token is still valid.
-pub(crate) fn find_family(read: &impl Read, realm: &RealmId, token: &str) -> Result<Option<RefreshFamily>, AbortError> {
+pub(crate) fn find_family(read: &dyn Read, realm: &RealmId, token: &str) -> Result<Option<RefreshFamily>, AbortError> {
     Ok(find(read, realm, token)?.map(|lookup| lookup.family.row))
 }
 
 /// Returns whether the token that was just replaced may still return its successor.
-pub(super) fn is_in_grace_period(read: &impl Read, family: &RefreshFamily, method: AuthMethod) -> bool {
+pub(super) fn is_in_grace_period(read: &dyn Read, family: &RefreshFamily, method: AuthMethod) -> bool {
     // Without a client secret, the second presenter may be an attacker, so public clients get no grace period.
     method != AuthMethod::None && read.now().0 < family.rotated_ms.saturating_add(GRACE_MS)
 }
@@ -93,7 +93,7 @@ pub(super) fn is_in_grace_period(read: &impl Read, family: &RefreshFamily, metho
 /// Derives a family's first token again from the same random bytes, as long as it is still the current one. This is for
 /// a client that may have lost the response.
 pub(crate) fn reissue_first_token(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: GrantId,
     random: &[u8; SECRET_LEN],
@@ -109,7 +109,7 @@ pub(crate) fn reissue_first_token(
 /// # Errors
 /// Inner error: see [`RefreshTokenError`]. Outer error: when storage fails, or this node is sealed.
 pub fn validate(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     token: &str,
 ) -> Result<Result<ActiveRefreshToken, RefreshTokenError>, AbortError> {

@@ -1,6 +1,6 @@
 //! Storing a document by hand, overriding it, and removing a source from the realm's list.
 
-use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
+use raft_store_core::{AbortError, StoredRecord, Tx};
 
 use super::parse::{NAME_MISSING, parse};
 use super::sources::find_source;

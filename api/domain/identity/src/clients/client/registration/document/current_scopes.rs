@@ -51,7 +51,7 @@ pub(crate) fn derive_refresh_grant(row: &mut Client, is_requested: bool) {
 /// # Errors
 /// When storage fails.
 pub fn recompute_scopes(
-    read: &impl Read,
+    read: &dyn Read,
     StoredRecord { key, row: old, .. }: &StoredRecord<Clients>,
 ) -> Result<Option<Client>, AbortError> {
     // The placeholder from a restore has no document yet.
@@ -87,7 +87,7 @@ pub fn recompute_scopes(
 ///
 /// # Errors
 /// When storage fails.
-pub fn has_outdated_scopes(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
+pub fn has_outdated_scopes(read: &dyn Read, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
     let Some(stored) = client::get(read, realm, id)? else { return Ok(false) };
     Ok(recompute_scopes(read, &stored)?.is_some())
 }

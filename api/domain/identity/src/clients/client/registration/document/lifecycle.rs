@@ -103,7 +103,7 @@ pub enum FetchNeed {
 /// # Errors
 /// Inner error: the realm does not accept the document. Outer error: when storage fails.
 pub fn find_fetch_need(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &RealmId,
     id: &ClientId,
 ) -> Result<Result<Option<FetchNeed>, DocumentError>, AbortError> {
@@ -121,7 +121,7 @@ pub fn find_fetch_need(
 /// Returns `old` with the document applied to the fields that no administrator has locked. The result has no scopes if
 /// the realm offers none that the document requests.
 fn apply(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     document: &FetchedDocument,
     old: &Client,
@@ -181,7 +181,7 @@ fn apply(
 
 /// Finds a client that must give up its place in a full realm: its source is unlisted, and no administrator changed it.
 /// Expiring all of them when the source is removed would not fit into one transaction.
-fn find_replaceable(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Option<ClientId>, AbortError> {
+fn find_replaceable(read: &dyn Read, realm: &StoredRecord<Realms>) -> Result<Option<ClientId>, AbortError> {
     for StoredRecord { key: (_, id), row, .. } in read.all::<DocumentClients>(&realm.key)? {
         if !row.overrides_document()
             && find_source(&realm.row, id.as_str()).is_err()
@@ -198,7 +198,7 @@ fn find_replaceable(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Op
 /// # Errors
 /// Inner error: the document is invalid, or the realm is full. Outer error: when storage fails.
 pub fn build_draft(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     document: &FetchedDocument,
 ) -> Result<Result<StoredRecord<Clients>, DocumentError>, AbortError> {
@@ -225,7 +225,7 @@ pub fn build_draft(
 }
 
 /// Counts the clients that [`MAX_CLIENTS_PER_USER`] limits.
-fn count_added_by(read: &impl Read, realm: &StoredRecord<Realms>, user: UserId) -> Result<usize, AbortError> {
+fn count_added_by(read: &dyn Read, realm: &StoredRecord<Realms>, user: UserId) -> Result<usize, AbortError> {
     let clients = read.all::<DocumentClients>(&realm.key)?;
     let added = clients.iter().filter(|client| {
         client.row.document.as_ref().is_some_and(|status| status.first_user == user.0)

@@ -64,7 +64,7 @@ impl ParsedRequest {
     /// When storage fails.
     pub fn resolve(
         self,
-        read: &impl Read,
+        read: &dyn Read,
         realm: &StoredRecord<Realms>,
         keys: &KeyCache,
     ) -> Result<AuthorizationRequest, AbortError> {

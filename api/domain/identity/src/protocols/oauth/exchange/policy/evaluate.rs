@@ -15,7 +15,7 @@ use crate::tokens::scope_policy::{PolicyRule, scope_matches};
 /// Finds the policy that decides whether `destination` may exchange tokens of `origin`. Returns `None` if no policy
 /// applies to them.
 pub(crate) fn find_deciding_policy(
-    read: &impl Read,
+    read: &dyn Read,
     realm: &StoredRecord<Realms>,
     origin: &StoredRecord<Clients>,
     destination: &StoredRecord<Clients>,

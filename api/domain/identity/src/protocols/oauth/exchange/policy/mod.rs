@@ -22,6 +22,6 @@ use raft_store_core::{AbortError, Read, StoredRecord, Table};
 use crate::ids::RealmId;
 
 /// Lists all exchange policies of a realm, ordered by ID.
-pub(crate) fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<ExchangePolicies>>, AbortError> {
+pub(crate) fn list(read: &dyn Read, realm: &RealmId) -> Result<Vec<StoredRecord<ExchangePolicies>>, AbortError> {
     if read.level() < ExchangePolicies::SINCE { Ok(Vec::new()) } else { read.all::<ExchangePoliciesOfRealm>(realm) }
 }
