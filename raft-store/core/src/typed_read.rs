@@ -45,7 +45,7 @@ impl dyn Read + '_ {
         self.first::<S>(prefix, usize::MAX)
     }
 
-    /// Returns the first `limit` records that [`all`](Self::all) would return, without reading the others. The whole
+    /// Returns the first `limit` records that `all` would return, without reading the others. The whole
     /// set is guarded.
     ///
     /// # Errors
@@ -69,7 +69,7 @@ impl dyn Read + '_ {
         Ok(records)
     }
 
-    /// Returns an upper bound on the number of records that [`all`](Self::all) would return, without reading them. It
+    /// Returns an upper bound on the number of records that `all` would return, without reading them. It
     /// includes expired records that are not swept yet, and may include records that this transaction deleted.
     ///
     /// # Errors
