@@ -411,6 +411,8 @@ impl Cluster {
 
     /// Lets the rotations continue without the unresponsive nodes that they are waiting for. Returns those nodes.
     pub(super) async fn finish_rotations(&self, cx: &StoreRequest) -> Result<Vec<NodeId>, ClusterError> {
+        // A node that has just started or joined has not heard from every healthy member yet.
+        self.broadcast_hello().await;
         let waiting: std::collections::BTreeSet<u64> =
             self.rotations().into_iter().flat_map(|rotation| rotation.waiting_for).map(|node| node.0).collect();
         let unresponsive: Vec<u64> = waiting.into_iter().filter(|node| !self.is_alive(*node)).collect();
