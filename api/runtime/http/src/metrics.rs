@@ -320,7 +320,7 @@ impl Metrics {
     }
 
     /// Returns a function that counts lookups in the query cache.
-    pub(crate) fn query_cache_observer(&self) -> impl Fn(LookupOutcome) + Send + Sync + use<> {
+    pub fn query_cache_observer(&self) -> impl Fn(LookupOutcome) + Send + Sync + use<> {
         let [hits, misses, rejected, uncacheable] = ["hit", "miss", "rejected", "uncacheable"]
             .map(|outcome| self.query_cache_lookups.with_label_values(&[outcome]));
         move |outcome| match outcome {
