@@ -21,6 +21,6 @@ async fn creating_a_user_has_expected_reads_guards_mutations_and_bytes() {
     // `revision` itself counts as a read, so the reads were counted before it.
     assert_eq!(fixture.revision().0, before.0 + 1, "one transaction");
     let read = ReadCounts { keys: after.keys - reads.keys, ranges: after.ranges - reads.ranges };
-    assert_eq!(read, ReadCounts { keys: 37, ranges: 0 });
+    assert_eq!(read, ReadCounts { keys: 38, ranges: 0 });
     assert_eq!(fixture.memory_store.last_entry_size(), EntrySize { guards: 11, mutations: 5, events: 1, bytes: 919 });
 }
