@@ -224,7 +224,7 @@ impl OperationRegistry {
         let path = endpoint.path;
         let summary = endpoint.summary;
         let query = endpoint.query;
-        self.document.add::<B, A>(&OperationSpec { method: &method, path, summary, query, body });
+        self.document.add::<B, A>(OperationSpec { method, path, summary, query, body });
         self
     }
 
@@ -250,7 +250,7 @@ impl OperationRegistry {
         });
         let operator = "The operator token; not required on the operations socket";
         let security = json!({ "operator": { "type": "http", "scheme": "bearer", "description": operator } });
-        let document: Arc<str> = self.document.finish("Woad: administration", &error, &security).into();
+        let document = self.document.finish("Woad: administration", error, security);
         let serve_document = move |_: AdminState, _: NodeCall| {
             let document = Arc::clone(&document);
             async move { json_response(&document) }

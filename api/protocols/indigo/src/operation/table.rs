@@ -137,12 +137,12 @@ impl OperationTable {
         let is_required = true;
         let body = (TypeId::of::<B>() != TypeId::of::<()>()).then_some((media, is_required));
         let Operation { method, path, summary, query_params: query, .. } = operation;
-        self.document.add::<B, A>(&OperationSpec { method, path, summary, query, body });
+        self.document.add::<B, A>(OperationSpec { method: method.clone(), path, summary, query, body });
     }
 
     /// Returns all routes, plus one at `path` that serves the OpenAPI document.
     #[must_use]
-    pub(crate) fn into_routes(self, path: &'static str, title: &str) -> Routes<Services> {
+    pub(crate) fn into_routes(self, path: &'static str, title: &'static str) -> Routes<Services> {
         let error = json!({
             "description": "An error response",
             "content": { "application/json": { "schema": {
@@ -156,10 +156,10 @@ impl OperationTable {
             } } },
         });
         let token = json!({ "token": { "type": "http", "scheme": "bearer", "bearerFormat": "JWT" } });
-        let document: Arc<str> = self.document.finish(title, &error, &token).into();
+        let document = self.document.finish(title, error, token);
         let serve_document = move |_: Services, _: PublicCall| {
             let document = Arc::clone(&document);
-            async move { (StatusCode::OK, [(http::header::CONTENT_TYPE, "application/json")], document.to_string()) }
+            async move { (StatusCode::OK, [(http::header::CONTENT_TYPE, "application/json")], String::clone(&document)) }
         };
         self.routes.with(Route::get(path, serve_document).with_cors())
     }

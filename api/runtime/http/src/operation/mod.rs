@@ -3,5 +3,5 @@
 mod openapi;
 mod response;
 
-pub use openapi::{OpenApiDocument, OperationSpec};
+pub use openapi::{LazyDocumentText, OpenApiDocument, OperationSpec};
 pub use response::OperationResponse;

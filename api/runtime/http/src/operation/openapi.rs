@@ -1,6 +1,7 @@
 //! Generates an API's OpenAPI 3.1 document from the request and response types of its operations.
 
 use std::collections::BTreeSet;
+use std::sync::{Arc, LazyLock};
 
 use http::{Method, StatusCode};
 use schemars::generate::SchemaSettings;
@@ -10,21 +11,22 @@ use serde_json::{Map, Value, json};
 use super::OperationResponse;
 
 /// The description of an operation for the OpenAPI document.
-#[derive(Clone, Copy, Debug)]
-pub struct OperationSpec<'a> {
+#[derive(Clone, Debug)]
+pub struct OperationSpec {
     /// The HTTP method.
-    pub method: &'a Method,
+    pub method: Method,
     /// The path template, with a `{name}` for each path parameter.
-    pub path: &'a str,
+    pub path: &'static str,
     /// A short summary of the operation.
-    pub summary: &'a str,
+    pub summary: &'static str,
     /// The accepted query parameters.
-    pub query: &'a [&'a str],
+    pub query: &'static [&'static str],
     /// The media type of the request body and whether a body is required, or `None` if the operation takes no body.
-    pub body: Option<(&'a str, bool)>,
+    pub body: Option<(&'static str, bool)>,
 }
 
 /// The description of an [`OperationResponse`].
+#[derive(Debug)]
 struct ResponseSpec {
     status: StatusCode,
     can_be_empty: bool,
@@ -32,42 +34,64 @@ struct ResponseSpec {
     schema: fn(&mut SchemaGenerator) -> Option<Schema>,
 }
 
-/// An OpenAPI document under construction.
+/// An operation with the functions that generate its schemas.
 #[derive(Debug)]
+struct DocumentedOperation {
+    spec: OperationSpec,
+    body_schema: fn(&mut SchemaGenerator) -> Schema,
+    success: ResponseSpec,
+}
+
+/// The operations of an OpenAPI document.
+#[derive(Debug, Default)]
 pub struct OpenApiDocument {
+    operations: Vec<DocumentedOperation>,
+}
+
+/// The JSON text of an OpenAPI document. It is generated on first use, because most nodes are never asked for it.
+pub type LazyDocumentText = Arc<LazyLock<String, Box<dyn FnOnce() -> String + Send>>>;
+
+impl OpenApiDocument {
+    /// Adds an operation with request body `B` and response `A`. Errors refer to `responses/Error`.
+    pub fn add<B: JsonSchema, A: OperationResponse>(&mut self, spec: OperationSpec) {
+        let success = ResponseSpec {
+            status: A::STATUS,
+            can_be_empty: A::CAN_BE_EMPTY,
+            media_type: A::MEDIA_TYPE,
+            schema: A::schema,
+        };
+        self.operations.push(DocumentedOperation { spec, body_schema: SchemaGenerator::subschema_for::<B>, success });
+    }
+
+    /// Completes the document. `error` describes every error response, and `security` the authentication schemes.
+    #[must_use]
+    pub fn finish(self, title: &'static str, error: Value, security: Value) -> LazyDocumentText {
+        Arc::new(LazyLock::new(Box::new(move || {
+            let mut builder = DocumentBuilder::new();
+            for operation in &self.operations {
+                builder.add_operation(operation);
+            }
+            builder.serialize(title, &error, &security)
+        })))
+    }
+}
+
+/// An OpenAPI document under construction.
+struct DocumentBuilder {
     schemas: SchemaGenerator,
     paths: Map<String, Value>,
 }
 
-impl Default for OpenApiDocument {
-    fn default() -> Self {
+impl DocumentBuilder {
+    fn new() -> Self {
         let settings = SchemaSettings::draft2020_12().with(|settings| {
             settings.definitions_path = "/components/schemas".into();
             settings.meta_schema = None;
         });
         Self { schemas: settings.into_generator(), paths: Map::new() }
     }
-}
 
-impl OpenApiDocument {
-    /// Adds an operation with request body `B` and response `A`. Errors refer to `responses/Error`.
-    pub fn add<B: JsonSchema, A: OperationResponse>(&mut self, spec: &OperationSpec<'_>) {
-        let response = ResponseSpec {
-            status: A::STATUS,
-            can_be_empty: A::CAN_BE_EMPTY,
-            media_type: A::MEDIA_TYPE,
-            schema: A::schema,
-        };
-        self.add_operation(spec, SchemaGenerator::subschema_for::<B>, &response);
-    }
-
-    /// Not generic, so that it is compiled once and not for each operation.
-    fn add_operation(
-        &mut self,
-        spec: &OperationSpec<'_>,
-        body_schema: fn(&mut SchemaGenerator) -> Schema,
-        success: &ResponseSpec,
-    ) {
+    fn add_operation(&mut self, DocumentedOperation { spec, body_schema, success }: &DocumentedOperation) {
         let parameter = |name: &str, location: &str| json!({ "name": name, "in": location, "required": location == "path", "schema": { "type": "string" } });
         let parts = spec.path.split('{').skip(1).filter_map(|rest| rest.split('}').next());
         let parameters = parts.map(|name| parameter(name, "path"));
@@ -97,9 +121,7 @@ impl OpenApiDocument {
         }
     }
 
-    /// Serializes the document. `error` describes every error response, and `security` the authentication schemes.
-    #[must_use]
-    pub fn finish(mut self, title: &str, error: &Value, security: &Value) -> String {
+    fn serialize(mut self, title: &str, error: &Value, security: &Value) -> String {
         let schemes: BTreeSet<&String> = security.as_object().into_iter().flat_map(Map::keys).collect();
         let document = json!({
             "openapi": "3.1.0",
