@@ -13,7 +13,7 @@ use clap::{ArgMatches, Command, Error, FromArgMatches as _};
 
 use super::Cli;
 use super::suggestions::suggest_visible_names;
-use super::tree::{REALM_ARG, REALM_OPTION, build_command};
+use super::tree::{CLUSTER_SHORTCUTS, REALM_ARG, REALM_OPTION, build_command_for};
 
 /// Stands in for the realm until it is known.
 const PLACEHOLDER_REALM: &str = "realm";
@@ -64,7 +64,7 @@ pub(super) struct MatchedLine {
 /// # Errors
 /// When the command line is invalid, or asks for help.
 pub(crate) fn parse_args(argv: Vec<OsString>, default_realm: Option<&OsStr>) -> Result<ParsedCli, Error> {
-    let command = build_command();
+    let command = build_command_for(&argv);
     let MatchedLine { matches, pending, realm_hint } = match_args(&command, argv, default_realm)?;
     let cli = Cli { realm_hint, ..to_cli(&command, matches)? };
     Ok(match pending {
@@ -135,7 +135,7 @@ impl PendingCli {
     /// # Errors
     /// When `realm` is not a valid argument.
     pub(crate) fn with_realm(self, realm: &str) -> Result<Cli, Error> {
-        let command = build_command();
+        let command = build_command_for(&self.argv);
         let argv = self.slot.insert_realm(&self.argv, OsStr::new(realm))?;
         to_cli(&command, command.clone().try_get_matches_from(argv)?)
     }
@@ -186,7 +186,7 @@ impl RealmSlot {
 
     fn insert_realm(&self, argv: &[OsString], realm: &OsStr) -> Result<Vec<OsString>, Error> {
         if realm.is_empty() || realm.as_encoded_bytes().starts_with(b"-") {
-            let mut error = Error::new(ErrorKind::InvalidValue).with_cmd(&build_command());
+            let mut error = Error::new(ErrorKind::InvalidValue).with_cmd(&build_command_for(&[]));
             error.insert(ContextKind::InvalidArg, ContextValue::String("--realm <REALM>".to_owned()));
             error.insert(ContextKind::InvalidValue, ContextValue::String(realm.to_string_lossy().into_owned()));
             return Err(error);
@@ -235,9 +235,6 @@ fn complete_approval_switch(command: &Command, mut argv: Vec<OsString>) -> Vec<O
     }
     argv
 }
-
-/// The subcommands of `cluster` that can be used without that noun.
-const CLUSTER_SHORTCUTS: [&str; 2] = ["status", "doctor"];
 
 /// Moves the noun before the verb in `kubectl`-style lines such as `get users` or `delete user alice`, and inserts the
 /// noun for shortcuts such as `status`.

@@ -1,5 +1,7 @@
 //! Adds to every command what its declaration lacks: aliases, examples and the optional realm.
 
+use std::ffi::OsString;
+
 use clap::{Arg, Command, CommandFactory as _};
 
 use super::Cli;
@@ -91,9 +93,28 @@ const STALE_NOUNS: [&str; 30] = [
 ];
 const READ_VERBS: [&str; 3] = ["list", "show", "tree"];
 
-/// Builds the complete command tree for parsing.
-pub(crate) fn build_command() -> Command {
-    let mut root = with_grouped_commands(declared_command());
+/// The subcommands of `cluster` that can be used without that noun.
+pub(super) const CLUSTER_SHORTCUTS: [&str; 2] = ["status", "doctor"];
+
+/// Builds the command tree for parsing `argv`. Top-level commands that no argument names are reduced to what the
+/// top-level help and suggestions need, because building all of them takes longer than most commands run.
+pub(super) fn build_command_for(argv: &[OsString]) -> Command {
+    let is_named = |name: &str| argv.iter().any(|word| word == name);
+    finish_command(declared_command_with(&|command| {
+        is_named(command.get_name())
+            || command.get_all_aliases().any(is_named)
+            || (command.get_name() == "cluster" && CLUSTER_SHORTCUTS.into_iter().any(is_named))
+    }))
+}
+
+/// Builds the complete command tree.
+#[cfg(test)]
+pub(super) fn build_command() -> Command {
+    finish_command(declared_command())
+}
+
+fn finish_command(declared: Command) -> Command {
+    let mut root = with_grouped_commands(declared);
     // Propagates the global options to every subcommand.
     root.build();
     with_usage(root)
@@ -118,6 +139,10 @@ fn with_usage(mut command: Command) -> Command {
 
 /// Builds the command tree without the parts that clap adds itself.
 pub(crate) fn declared_command() -> Command {
+    declared_command_with(&|_| true)
+}
+
+fn declared_command_with(is_needed: &dyn Fn(&Command) -> bool) -> Command {
     let root = Cli::command().max_term_width(MAX_HELP_WIDTH).mut_args(ignore_value_case);
     let globals: Vec<Arg> = root.get_arguments().filter(|arg| arg.is_global_set()).cloned().collect();
     root.mut_subcommands(|command| {
@@ -125,6 +150,9 @@ pub(crate) fn declared_command() -> Command {
             Some((_, plural)) => command.alias(*plural),
             None => command,
         };
+        if !is_needed(&command) {
+            return names_and_summary(&command);
+        }
         let command = if OFFLINE_COMMANDS.contains(&command.get_name()) {
             hide_global_options(command, &globals)
         } else {
@@ -134,6 +162,15 @@ pub(crate) fn declared_command() -> Command {
         let stale = globals.iter().find(|arg| arg.get_id() == "stale").filter(|_| STALE_NOUNS.contains(&&*path));
         decorate(command, &path, stale)
     })
+}
+
+/// Returns a command without its arguments and subcommands.
+fn names_and_summary(command: &Command) -> Command {
+    Command::new(command.get_name().to_owned())
+        .aliases(command.get_aliases().map(str::to_owned))
+        .visible_aliases(command.get_visible_aliases().map(str::to_owned))
+        .about(command.get_about().cloned().unwrap_or_default())
+        .hide(command.is_hide_set())
 }
 
 /// Hides the global options of a command that does not connect to a node, and lists them as having no effect.
@@ -286,6 +323,36 @@ mod tests {
     }
 
     #[test]
+    fn reduced_tree_gives_the_same_help_and_errors_as_the_complete_tree() {
+        let complete = build_command();
+        let lines = [
+            "",
+            "-h",
+            "--help",
+            "help",
+            "help users list",
+            "usr list",
+            "idp list",
+            "saml",
+            "--bogus user list",
+            "--realm vo user lst",
+            "get users --bogus",
+            "idm create --help",
+            "status --help",
+            "doctor --bogus",
+            "demo --help",
+            "import --help",
+            "user show",
+        ];
+        for line in lines {
+            let argv = split_shell_words(&format!("woadctl {line}"));
+            let [expected, actual] = [&complete, &build_command_for(&argv)]
+                .map(|root| match_args(root, argv.clone(), None).err().unwrap().to_string());
+            assert_eq!(actual, expected, "{line}");
+        }
+    }
+
+    #[test]
     fn examples_use_current_option_names() {
         let mut commands = Vec::new();
         collect_runnable(&build_command(), "", &mut commands);
@@ -318,9 +385,8 @@ mod tests {
 
     #[test]
     fn every_command_accepts_the_realm_in_the_same_ways() {
-        let root = build_command();
         let mut runnable_commands = Vec::new();
-        collect_runnable(&root, "", &mut runnable_commands);
+        collect_runnable(&build_command(), "", &mut runnable_commands);
         for (path, command) in &runnable_commands {
             let Some(realm) = command.get_arguments().find(|arg| arg.get_id() == REALM_ARG) else { continue };
             let is_own = |example: &&&str| {
@@ -333,6 +399,7 @@ mod tests {
             let (arguments, _) = example.split_once(" > ").unwrap_or((example, ""));
             let mut rest = split_shell_words(arguments);
             rest.retain(|word| word != "vo" && word != "--realm");
+            let root = build_command_for(&split_shell_words(path));
             // Returns the realm that the command gets, or `?` if it still has to be looked up.
             let resolve = |before: &str, after: &str, variable: Option<&str>| {
                 let argv =
