@@ -38,7 +38,7 @@ pub(super) const TEAM: &str = "team";
 /// The subgroup that only the first user is in.
 pub(super) const LEADS: &str = "team/leads";
 /// The scopes that the application may request.
-const SCOPES: &str = "openid profile email address phone offline_access wlcg.groups";
+const SCOPES: &str = "openid profile email address phone offline_access groups wlcg.groups";
 /// The ports of the post-logout redirect URIs, which are matched exactly.
 const LOGOUT_PORTS: [u16; 6] = [3000, 4200, 5000, 5173, 8000, 8080];
 
