@@ -26,6 +26,15 @@ pub fn find_python() -> Option<PathBuf> {
     std::env::var_os("WOAD_PYTHON").map(PathBuf::from).filter(|path| path.exists())
 }
 
+/// Returns the path of Chromium, if it is installed. The headless shell is preferred: it has the same engine, and
+/// needs much less CPU time than the whole browser.
+#[must_use]
+pub fn find_chromium() -> Option<&'static str> {
+    ["/usr/bin/chromium-headless-shell", "/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/lib/chromium/chromium"]
+        .into_iter()
+        .find(|path| Path::new(path).exists())
+}
+
 /// Returns the directory with the packages of `web/package.json`, if they are installed.
 #[must_use]
 pub fn find_node_modules() -> Option<PathBuf> {

@@ -69,7 +69,7 @@ pub use dir_contents::read_dir_contents;
 pub use document_server::DocumentServer;
 pub use endpoint::HttpsEndpoint;
 pub use exim::Exim;
-pub use external_program::{ExternalProgram, create_artifacts_dir, find_node_modules, find_python};
+pub use external_program::{ExternalProgram, create_artifacts_dir, find_chromium, find_node_modules, find_python};
 pub use fake_clock::FakeClock;
 pub use html::{HtmlForm, parse_forms, unescape_html};
 pub use load::{AcknowledgedWrites, BackgroundWriters};

@@ -4,20 +4,18 @@
 //! This is a single test because provisioning a domain takes ten seconds. The provider is at `127.0.0.1` and Woad is at
 //! `localhost`. These are different sites, so the browser withholds `SameSite` cookies between them.
 
-use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use woad_tests::{
     ClientType, Cluster, ExternalProgram, PASSWORD, Realm, Slapd, TestApplication, TestUser, TokenSet,
-    create_artifacts_dir, find_node_modules, quick_or_full, skip_test,
+    create_artifacts_dir, find_chromium, find_node_modules, quick_or_full, skip_test,
 };
 
 use crate::fixture::{Fixture, SCOPE, as_text, merge, token_groups};
 use crate::samba::{self, Samba, USERS_DN};
 
-const CHROMIUM: &str = "/usr/bin/chromium";
 const TIMEOUT: Duration = Duration::from_secs(140);
 
 async fn whole_domain_is_read_in_pages_with_primary_groups_and_without_referrals(
@@ -93,7 +91,7 @@ async fn start_upstream_woad(fixture: &Fixture) -> Result<(Cluster, String, Stri
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn users_of_slapd_active_directory_and_another_woad_sign_in_with_chromium() -> Result<()> {
     let Some(modules) =
-        find_node_modules().filter(|_| Path::new(CHROMIUM).exists() && Slapd::is_installed() && Samba::can_run())
+        find_node_modules().filter(|_| find_chromium().is_some() && Slapd::is_installed() && Samba::can_run())
     else {
         return skip_test("this needs root, Samba, slapd, Chromium and the packages of tests/web");
     };
@@ -122,7 +120,7 @@ async fn users_of_slapd_active_directory_and_another_woad_sign_in_with_chromium(
         .await?;
     let notebook = TestApplication::from_client(client, &redirect_uri, ClientType::Confidential);
     let input = json!({
-        "chromium": CHROMIUM, "artifacts": create_artifacts_dir("identity-sources")?, "issuer": fixture.realm.issuer, "password": PASSWORD,
+        "chromium": find_chromium(), "artifacts": create_artifacts_dir("identity-sources")?, "issuer": fixture.realm.issuer, "password": PASSWORD,
         "authorize": notebook.authorization_url(SCOPE, &[]), "directory": slapd.source_settings(), "domain_password": samba::PASSWORD,
         "provider": { "issuer": issuer, "client_secret": secret, "certificate": other.ca.pem() },
     });

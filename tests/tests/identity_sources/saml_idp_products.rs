@@ -4,7 +4,6 @@
 //! The IdPs are at `127.0.0.1` and Woad is at `localhost`. These are different sites, so the browser withholds
 //! `SameSite` cookies between them.
 
-use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
@@ -12,13 +11,12 @@ use serde_json::{Value, json};
 use woad_tests::saml::{self, SamlKey};
 use woad_tests::{
     ClientType, DocumentServer, ExternalProgram, PASSWORD, TestApplication, TestUser, TokenSet, create_artifacts_dir,
-    find_node_modules, skip_test,
+    find_chromium, find_node_modules, skip_test,
 };
 
 use crate::fixture::{Fixture, SCOPE, as_text, merge, token_groups};
 use crate::saml_idp_servers::{self, IdpProduct, IdpServer};
 
-const CHROMIUM: &str = "/usr/bin/chromium";
 const TIMEOUT: Duration = Duration::from_secs(140);
 
 /// Publishes the IdP's current metadata in the federation, among thirty other entities.
@@ -35,8 +33,7 @@ async fn publish_federation_metadata(
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn simplesamlphp_and_lemonldap_users_sign_in_and_out_with_chromium() -> Result<()> {
-    let Some(modules) =
-        find_node_modules().filter(|_| Path::new(CHROMIUM).exists() && saml_idp_servers::are_installed())
+    let Some(modules) = find_node_modules().filter(|_| find_chromium().is_some() && saml_idp_servers::are_installed())
     else {
         return skip_test("this needs SimpleSAMLphp, LemonLDAP::NG, xmlsec1, Chromium and the packages of tests/web");
     };
@@ -68,7 +65,7 @@ async fn simplesamlphp_and_lemonldap_users_sign_in_and_out_with_chromium() -> Re
         .await?;
     let notebook = TestApplication::from_client(client, &redirect_uri, ClientType::Confidential);
     let input = json!({
-        "chromium": CHROMIUM, "artifacts": create_artifacts_dir("gallery/saml")?, "issuer": fixture.realm.issuer, "password": PASSWORD,
+        "chromium": find_chromium(), "artifacts": create_artifacts_dir("gallery/saml")?, "issuer": fixture.realm.issuer, "password": PASSWORD,
         "authorize": notebook.authorization_url(SCOPE, &[]), "authority": fixture.ca.pem(), "lemonldap": lemon.origin,
         "simplesamlphp": { "origin": simple.origin, "metadata": simple.metadata_url(), "folder": simple.dir.path() },
     });

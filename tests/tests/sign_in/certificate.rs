@@ -8,12 +8,10 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use woad_tests::{
-    Cluster, ExternalProgram, LoadBalancer, NodeSpec, Realm, TestUser, create_artifacts_dir, eventually, free_address,
-    parse_forms,
+    Cluster, ExternalProgram, LoadBalancer, NodeSpec, Realm, TestUser, create_artifacts_dir, eventually, find_chromium,
+    free_address, parse_forms,
 };
 use woad_tests::{find_node_modules, skip_test, unescape_html};
-
-use crate::chromium::find_chromium;
 
 /// The time limit for five pages, each inspected three times.
 const TIMEOUT: Duration = Duration::from_secs(110);

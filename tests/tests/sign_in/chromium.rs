@@ -1,16 +1,15 @@
-use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use serde_json::{Value, json};
-use woad_tests::{CHALLENGE, ExternalProgram, create_artifacts_dir, find_node_modules, free_address, skip_test};
+use woad_tests::{
+    CHALLENGE, ExternalProgram, create_artifacts_dir, find_chromium, find_node_modules, free_address, skip_test,
+};
 
 use crate::fixture::Fixture;
 
-/// The paths at which distributions install Chromium.
-const BINARY_PATHS: [&str; 3] = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/lib/chromium/chromium"];
 /// The time limit for ten pages, each inspected three times, which takes about half a minute.
 const TIMEOUT: Duration = Duration::from_secs(110);
 const PASSWORD: &str = "first light over the river 9";
@@ -22,11 +21,6 @@ const LOGO: &[u8] = include_bytes!("../../../cluster-tools/src/demo/logo.png");
 /// Returns the display name and logo that these tests give a realm.
 pub(crate) fn realm_branding() -> Value {
     json!({"display_name": "Blue River Collaboration", "logo_png": BASE64_STANDARD.encode(LOGO)})
-}
-
-/// Returns the path of Chromium, if it is installed.
-pub(crate) fn find_chromium() -> Option<&'static str> {
-    BINARY_PATHS.into_iter().find(|path| Path::new(path).exists())
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -5,11 +5,11 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use woad_tests::{
-    Cluster, ClusterSetup, ExternalProgram, SmtpSink, create_artifacts_dir, eventually, find_node_modules,
-    free_address, is_full_run, skip_test,
+    Cluster, ClusterSetup, ExternalProgram, SmtpSink, create_artifacts_dir, eventually, find_chromium,
+    find_node_modules, free_address, is_full_run, skip_test,
 };
 
-use crate::chromium::{find_chromium, realm_branding};
+use crate::chromium::realm_branding;
 use crate::sample_organisation::{Organisation, SSH_KEY, call_admin};
 
 /// At full size, the test visits about two hundred pages.

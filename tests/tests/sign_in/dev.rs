@@ -12,11 +12,9 @@ use serde_json::Value;
 use tempfile::TempDir;
 use tokio::process::{Child, Command};
 use woad_tests::{
-    Browser, BrowserTransport, CHALLENGE, ExternalProgram, HttpResponse, VERIFIER, eventually, find_node_modules,
-    find_program, skip_test,
+    Browser, BrowserTransport, CHALLENGE, ExternalProgram, HttpResponse, VERIFIER, eventually, find_chromium,
+    find_node_modules, find_program, skip_test,
 };
-
-use crate::chromium;
 
 /// Startup takes a second, or a few on a busy machine.
 const START_TIMEOUT: Duration = Duration::from_secs(30);
@@ -120,7 +118,7 @@ async fn user_signs_in_to_an_application_served_by_woad_dev() -> Result<()> {
         ("response_type", "code"),
         ("client_id", id),
         ("redirect_uri", REDIRECT_URI),
-        ("scope", "openid email"),
+        ("scope", "openid email groups"),
         ("code_challenge", CHALLENGE),
         ("code_challenge_method", "S256"),
     ];
@@ -143,6 +141,7 @@ async fn user_signs_in_to_an_application_served_by_woad_dev() -> Result<()> {
     let userinfo = client.get(format!("{issuer}/userinfo")).bearer_auth(token).send().await?;
     let userinfo = read_response(userinfo).await?.expect_status(200)?.json()?;
     ensure!(userinfo.get("email").and_then(Value::as_str) == Some("zoe@example.org"), "{userinfo}");
+    ensure!(userinfo.get("groups").and_then(Value::as_array).is_some_and(|groups| !groups.is_empty()), "{userinfo}");
     dev.finish().await
 }
 
@@ -151,7 +150,7 @@ async fn first_application_works_with_chromium_and_woad_dev() -> Result<()> {
     let Some(modules) = find_node_modules() else {
         return skip_test("WOAD_NODE_MODULES names no packages of tests/web");
     };
-    let Some(chromium) = chromium::find_chromium() else { return skip_test("Chromium is not installed") };
+    let Some(chromium) = find_chromium() else { return skip_test("Chromium is not installed") };
     let dev = DevServer::start(&[]).await?;
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("web/dev.mjs");
     let modules = modules.display();

@@ -9,10 +9,9 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 use woad_tests::{
     Cluster, ClusterSetup, ExternalProgram, PASSWORD, Slapd, SmtpSink, TestCa, WebhookServer, create_artifacts_dir,
-    find_node_modules, free_address,
+    find_chromium, find_node_modules, free_address,
 };
 
-use crate::chromium::find_chromium;
 use crate::gallery::{TIMEOUT, create_administrator_link};
 
 const INBOX_INTERVAL: Duration = Duration::from_millis(250);

@@ -8,10 +8,10 @@ use raft_store_core::DAY_SECS;
 use serde_json::{Value, json};
 use woad_tests::{
     Browser, CHALLENGE, Cluster, ClusterSetup, ExternalProgram, Realm, SmtpSink, TestUser, create_artifacts_dir,
-    find_node_modules, free_address,
+    find_chromium, find_node_modules, free_address,
 };
 
-use crate::chromium::{find_chromium, realm_branding};
+use crate::chromium::realm_branding;
 use crate::links::follow_links;
 use crate::sample_objects::add_sample_objects;
 use crate::sample_organisation::{Organisation, SSH_KEY, call_admin};

@@ -8,10 +8,9 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 use woad_tests::{
     Browser, ClientType, ExternalProgram, HttpsEndpoint, Node, TestApplication, TokenSet, create_artifacts_dir,
-    find_node_modules, find_program, skip_test, tools,
+    find_chromium, find_node_modules, find_program, skip_test, tools,
 };
 
-use crate::chromium;
 use crate::fixture::Fixture;
 
 const TIMEOUT: Duration = Duration::from_secs(110);
@@ -28,7 +27,7 @@ pub(crate) fn woadctl(node: &Node, args: &[&str]) -> Result<String> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn totp_app_and_passkey_are_added_used_and_lost_with_chromium() -> Result<()> {
-    let (Some(modules), Some(chromium)) = (find_node_modules(), chromium::find_chromium()) else {
+    let (Some(modules), Some(chromium)) = (find_node_modules(), find_chromium()) else {
         return skip_test("Chromium or the packages of tests/web are not installed");
     };
     let mut fixture = Fixture::new().await?;

@@ -10,9 +10,10 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use woad_tests::{Cluster, ClusterSetup, ExternalProgram, PASSWORD, TestUser, find_node_modules, skip_test};
+use woad_tests::{
+    Cluster, ClusterSetup, ExternalProgram, PASSWORD, TestUser, find_chromium, find_node_modules, skip_test,
+};
 
-use crate::chromium;
 use crate::mfa::woadctl;
 
 const TIMEOUT: Duration = Duration::from_secs(110);
@@ -41,7 +42,7 @@ async fn restore(cluster: &mut Cluster, dir: &Path) -> Result<()> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn users_with_a_history_add_a_totp_app_and_a_passkey_with_chromium() -> Result<()> {
-    let (Some(modules), Some(chromium)) = (find_node_modules(), chromium::find_chromium()) else {
+    let (Some(modules), Some(chromium)) = (find_node_modules(), find_chromium()) else {
         return skip_test("Chromium or the packages of tests/web are not installed");
     };
     let mut cluster = Cluster::start(ClusterSetup { nodes: 1, ..ClusterSetup::default() }).await?;

@@ -12,15 +12,13 @@ use tempfile::NamedTempFile;
 use tokio::process::{Child, Command};
 use woad_tests::saml::SamlKey;
 use woad_tests::{
-    ExternalProgram, TestCa, create_artifacts_dir, eventually, find_node_modules, find_program, free_address,
-    skip_test, tools,
+    ExternalProgram, TestCa, create_artifacts_dir, eventually, find_chromium, find_node_modules, find_program,
+    free_address, skip_test, tools,
 };
 
 use crate::fixture::Fixture;
 
-const CHROMIUM: &str = "/usr/bin/chromium";
-const REQUIRED_FILES: [&str; 5] = [
-    CHROMIUM,
+const REQUIRED_FILES: [&str; 4] = [
     "/usr/sbin/apache2",
     "/usr/sbin/shibd",
     "/usr/lib/apache2/modules/mod_auth_mellon.so",
@@ -105,7 +103,7 @@ async fn run_scenario(fixture: &Fixture, ca: &TestCa, modules: &Path) -> Result<
     let created = woadctl(fixture, &args.split(' ').chain(extra).collect::<Vec<_>>())?;
     ensure!(created.contains("https://archive.example/shibboleth") && !created.contains("secret:"), "{created}");
     let mut input = json!({
-        "chromium": CHROMIUM, "artifacts": create_artifacts_dir("gallery/saml-applications")?, "issuer": fixture.realm.issuer, "metadata": mellon_metadata,
+        "chromium": find_chromium(), "artifacts": create_artifacts_dir("gallery/saml-applications")?, "issuer": fixture.realm.issuer, "metadata": mellon_metadata,
         "password": fixture.user.password, "id": fixture.user.id, "mellon": mellon, "shibboleth": shibboleth, "by_soap": true,
     });
     let output: Value = ExternalProgram::node(modules, "saml_applications.mjs")
@@ -126,7 +124,8 @@ async fn run_scenario(fixture: &Fixture, ca: &TestCa, modules: &Path) -> Result<
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn mod_auth_mellon_and_shibboleth_sign_users_in_and_out_with_chromium() -> Result<()> {
-    let Some(modules) = find_node_modules().filter(|_| REQUIRED_FILES.iter().all(|path| Path::new(path).exists()))
+    let Some(modules) = find_node_modules()
+        .filter(|_| find_chromium().is_some() && REQUIRED_FILES.iter().all(|path| Path::new(path).exists()))
     else {
         return skip_test(
             "this needs Apache with mod_auth_mellon and mod_shib, Chromium and the packages of tests/web",

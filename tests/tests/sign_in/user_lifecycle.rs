@@ -8,10 +8,10 @@ use raft_store_core::{DAY_MS, DAY_SECS};
 use serde_json::{Value, json};
 use woad_tests::{
     ClientType, Cluster, ClusterSetup, ExternalProgram, FakeClock, LoadBalancer, Realm, ReceivedEmail, SmtpSink,
-    TestApplication, TestUser, TokenSet, create_artifacts_dir, eventually, find_node_modules, free_address, skip_test,
+    TestApplication, TestUser, TokenSet, create_artifacts_dir, eventually, find_chromium, find_node_modules,
+    free_address, skip_test,
 };
 
-use crate::chromium;
 use crate::sample_organisation::wait_for_emailed_link;
 
 /// The time limit for Chromium to visit a dozen pages.
@@ -62,7 +62,7 @@ impl Fixture {
     async fn run_step(&self, modules: &Path, step: &str, extra: Value) -> Result<Value> {
         let mut input = json!({
             "act": step,
-            "chromium": chromium::find_chromium(),
+            "chromium": find_chromium(),
             "issuer": self.realm.issuer,
             "email": EMAIL,
             "password": PASSWORD,
@@ -98,7 +98,7 @@ async fn user_registers_is_approved_signs_the_aup_works_and_expires() -> Result<
     let Some(modules) = find_node_modules() else {
         return skip_test("WOAD_NODE_MODULES names no packages of tests/web");
     };
-    if chromium::find_chromium().is_none() {
+    if find_chromium().is_none() {
         return skip_test("Chromium is not installed");
     }
     let mut fixture = Fixture::new().await?;
