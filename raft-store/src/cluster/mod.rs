@@ -5,6 +5,7 @@ mod catch_up;
 mod control;
 mod disk_probe;
 mod files;
+mod finish_rotation;
 mod health;
 mod hello;
 mod join;

@@ -409,25 +409,6 @@ impl Cluster {
         self.build_recovery_bundle(material)
     }
 
-    /// Lets the rotations continue without the unresponsive nodes that they are waiting for. Returns those nodes.
-    pub(super) async fn finish_rotations(&self, cx: &StoreRequest) -> Result<Vec<NodeId>, ClusterError> {
-        // A node that has just started or joined has not heard from every healthy member yet.
-        self.broadcast_hello().await;
-        let waiting: std::collections::BTreeSet<u64> =
-            self.rotations().into_iter().flat_map(|rotation| rotation.waiting_for).map(|node| node.0).collect();
-        let unresponsive: Vec<u64> = waiting.into_iter().filter(|node| !self.is_alive(*node)).collect();
-        if unresponsive.is_empty() {
-            let reason = "no rotation is waiting for an unresponsive node".to_owned();
-            return Err(ClusterError::Unsafe(reason));
-        }
-        let transaction = self.store.transact(cx, |tx| {
-            let has_skipped_nodes = rotation::skip_nodes(tx, &unresponsive)?;
-            Ok(if has_skipped_nodes { TxDecision::Commit(()) } else { TxDecision::NoWrite(()) })
-        });
-        transaction.await?;
-        Ok(unresponsive.into_iter().map(NodeId).collect())
-    }
-
     /// Returns whether the CA is being rotated, according to this replica.
     pub(super) fn is_rotating_ca(&self) -> bool {
         self.local_rotation_state().is_some_and(|state| state.ca.is_some())

@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use raft_store::proto::HelloRequest;
 use raft_store::trust::ca::{CertificateRequest, NODE_LIFETIME_MS};
 use raft_store::trust::{CaPin, ClusterKey, NodeIdentity, NodeKey, PeerIdentity, RecoveryBundle};
 use raft_store_core::cluster::{ClusterControl, JoinOptions, MemberData};
+use raft_store_core::health::SILENCE_TIMEOUT;
 use raft_store_core::{Freshness, NodeId, Store, StoreRequest, Timestamp};
 
 use crate::fixture::{
@@ -208,6 +209,36 @@ async fn node_left_behind_is_locked_out_and_the_rotation_continues() {
     members[stopped_index].start().await;
     assert!(insert(&members[leader].store(), 1, new_item(1)).await.unwrap());
     assert!(get(&members[stopped_index].store(), Freshness::Linearizable, 1).await.is_err());
+    stop_all(&mut members).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_node_is_left_behind_without_a_quorum_or_while_it_restarts() {
+    let (mut members, _) = start_cluster_with_bundle(|_| {}).await;
+    let leader = wait_for_leader(&members).await;
+    let (stopped_index, other_index) = ((leader + 1) % 3, (leader + 2) % 3);
+    let id = control(&members[stopped_index]).status().node;
+    members[stopped_index].stop().await;
+    rotate_ca(&members[leader]).await;
+    wait_until("the rotation waits for the stopped member", || pending_nodes(&members[leader]) == [vec![id]]).await;
+    members[other_index].stop().await;
+    tokio::time::sleep(SILENCE_TIMEOUT).await;
+    let (control, request) = (control(&members[leader]), StoreRequest::new("test"));
+    let error = control.finish_rotation(&request).await.unwrap_err();
+    assert!(error.to_string().contains("this node reaches no quorum"), "{error}");
+
+    members[other_index].start().await;
+    wait_for_leader(&members).await;
+    let restart = async {
+        let started = Instant::now();
+        members[stopped_index].start().await;
+        started.elapsed()
+    };
+    let (skipped, restart_time) = tokio::join!(biased; control.finish_rotation(&request), restart);
+    // On an overloaded machine, the node may really have been silent for too long.
+    assert!(skipped.is_err() || restart_time > SILENCE_TIMEOUT / 2, "{skipped:?}");
+    wait_until_finished(&members).await;
+    drop(control);
     stop_all(&mut members).await;
 }
 
