@@ -83,7 +83,7 @@ if [[ $level == package ]]; then
     [[ -e /etc/ssl/certs/ca-certificates.crt ]] || missing+=(ca-certificates)
 fi
 if wants test; then
-    have chromium-headless-shell || { have chromium && ! have apt-get; } || clients+=(chromium-headless-shell)
+    have chromium-headless-shell || have chromium || clients+=(chromium-headless-shell)
     { have apache2 || have httpd; } || clients+=(apache2-bin)
     have_openidc || clients+=(libapache2-mod-auth-openidc)
     have_tool nginx || clients+=(nginx)

@@ -142,6 +142,7 @@ pub(crate) fn declared_command() -> Command {
     declared_command_with(&|_| true)
 }
 
+/// Like [`declared_command`], but with stubs for the top-level commands that are not needed.
 fn declared_command_with(is_needed: &dyn Fn(&Command) -> bool) -> Command {
     let root = Cli::command().max_term_width(MAX_HELP_WIDTH).mut_args(ignore_value_case);
     let globals: Vec<Arg> = root.get_arguments().filter(|arg| arg.is_global_set()).cloned().collect();
@@ -151,7 +152,7 @@ fn declared_command_with(is_needed: &dyn Fn(&Command) -> bool) -> Command {
             None => command,
         };
         if !is_needed(&command) {
-            return names_and_summary(&command);
+            return stub_command(&command);
         }
         let command = if OFFLINE_COMMANDS.contains(&command.get_name()) {
             hide_global_options(command, &globals)
@@ -164,8 +165,9 @@ fn declared_command_with(is_needed: &dyn Fn(&Command) -> bool) -> Command {
     })
 }
 
-/// Returns a command without its arguments and subcommands.
-fn names_and_summary(command: &Command) -> Command {
+/// Returns a command without its arguments and subcommands. The parser never selects such a stub, because it matches
+/// only complete names and aliases.
+fn stub_command(command: &Command) -> Command {
     Command::new(command.get_name().to_owned())
         .aliases(command.get_aliases().map(str::to_owned))
         .visible_aliases(command.get_visible_aliases().map(str::to_owned))
@@ -344,7 +346,10 @@ mod tests {
             "import --help",
             "user show",
         ];
-        for line in lines {
+        let names = complete.get_subcommands().flat_map(Command::get_name_and_visible_aliases);
+        let hidden_aliases = complete.get_subcommands().flat_map(Command::get_aliases);
+        let help_lines = names.chain(hidden_aliases).map(|name| format!("{name} --help"));
+        for line in lines.map(str::to_owned).into_iter().chain(help_lines) {
             let argv = split_shell_words(&format!("woadctl {line}"));
             let [expected, actual] = [&complete, &build_command_for(&argv)]
                 .map(|root| match_args(root, argv.clone(), None).err().unwrap().to_string());

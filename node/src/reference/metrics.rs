@@ -50,7 +50,7 @@ fn all_families() -> prometheus::Result<BTreeMap<String, MetricDescription>> {
     http.record_scim_ignored("User", 1);
     http.record_source_request("realm", "manager", "token", "done");
     http.record_device_code(DeviceCodeStep::Requested);
-    // Creating the observer creates its counters.
+    // The observer gives each of its counters a value.
     drop(http.query_cache_observer());
     http.extensions.record_hook_request("realm", "hook", "allowed", Duration::ZERO);
     http.extensions.record_rule_denial("realm");
