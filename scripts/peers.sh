@@ -38,9 +38,9 @@ if [[ ! -e $folder/complete ]]; then
                 fi
             done
             if command -v apt-get >/dev/null 2>&1; then
-                # Include the libraries that this machine lacks.
-                wanted=$(apt-get --simulate install --no-install-recommends voms-server voms-mysql-plugin mariadb-server-core \
-                    mariadb-client-core | awk '/^Inst/ {print $2}')
+                # These four even if they are installed, and the libraries that this machine lacks.
+                wanted=$(apt-get --simulate install --reinstall --no-install-recommends voms-server voms-mysql-plugin \
+                    mariadb-server-core mariadb-client-core | awk '/^Inst/ {print $2}')
                 # shellcheck disable=SC2086
                 (cd "$folder/deb" && apt-get download -qq -o APT::Sandbox::User=root $wanted)
                 for package in $wanted; do dpkg --extract "$folder/deb/$package"_*.deb "$folder/voms"; done
