@@ -125,6 +125,11 @@ FIGURES: dict[str, tuple[str, str, Callable[[Row], str]]] = {
     ),
     "single writes vs etcd": (QUICK, STORE.format(1), times("etcd")),
     "concurrent writes vs etcd": (QUICK, STORE.format(64), times("etcd")),
+    "introspection vs etcd": (
+        QUICK,
+        "introspection of a client token, linearizable, one follower, 32 clients",
+        times("etcd"),
+    ),
     "revocations vs etcd": (QUICK, "durable transactions, 64 in flight, one follower", times("etcd")),
 }
 
