@@ -4,11 +4,11 @@
 #
 #   build   for `cargo build`: C++ compiler, libclang (bindgen reads RocksDB's header), RocksDB (scripts/rocksdb.sh)
 #   package adds the tools for packages and the container image: buildah, jq, the public root CAs
-#   bench   adds the tools for benchmark baselines and injected delays: zstd, strace, slapd; it needs Node.js with npm
+#   bench   adds the tools for benchmark baselines and injected delays: zstd, strace, slapd, xmlsec1; it needs Node.js with npm
 #   test    all of these, plus the tools of the system tests: Prometheus, Python with venv, curl, Chromium,
 #           Apache with mod_auth_openidc, nginx and HAProxy (the tests start them with their own configurations; no
 #           service is set up), rpm and Ansible, age, the VOMS clients, oidc-agent, XRootD, Samba, 389 DS,
-#           xmlsec1, SimpleSAMLphp, LemonLDAP::NG, mod_auth_mellon, mod_shib; and the tools of the
+#           SimpleSAMLphp, LemonLDAP::NG, mod_auth_mellon, mod_shib; and the tools of the
 #           chaos tests: iproute2, nftables, e2fsprogs, libfaketime
 #   verify  adds rustfmt and clippy
 set -euo pipefail
@@ -75,6 +75,7 @@ if wants bench; then
     have zstd || clients+=(zstd)
     have_tool slapd || clients+=(slapd)
     have ldapmodify || clients+=(ldap-utils)
+    have xmlsec1 || clients+=(xmlsec1)
     have_tool mariadbd || clients+=(mariadb-server-core)
     have mariadb-dump || clients+=(mariadb-client)
 fi
@@ -106,8 +107,7 @@ if wants test; then
     have_tool ns-slapd || clients+=(389-ds-base)
     # Active Directory.
     [[ -d /usr/share/samba/setup ]] && have_tool samba || clients+=(samba-ad-dc samba-ad-provision samba-dsdb-modules samba-vfs-modules)
-    # An independent SAML implementation, and two identity providers.
-    have xmlsec1 || clients+=(xmlsec1)
+    # GnuPG for package signatures, and third-party SAML software.
     have gpg && have gpg-agent || clients+=(gpg gpg-agent)
     [[ -d /usr/share/simplesamlphp/www ]] || clients+=(simplesamlphp php-cli php-xml php-mbstring)
     [[ -d /usr/share/lemonldap-ng/portal ]] || clients+=(liblemonldap-ng-portal-perl liblasso-perl libxml-simple-perl libio-string-perl)
