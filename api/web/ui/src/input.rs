@@ -1,4 +1,4 @@
-//! Form fields, as rendered by `templates/inputs.html`.
+//! Form fields, as rendered by `templates/field.html`.
 
 use woad_http::Form;
 

@@ -42,6 +42,7 @@ pub mod message;
 pub mod page;
 pub mod page_request;
 pub mod pagination;
+pub mod partials;
 pub mod picker;
 mod preserved_form;
 pub mod profile_inputs;
