@@ -105,6 +105,10 @@ verify: ## run the gate: all checks and tests, without changing any file
 .PHONY: verify-steps
 verify-steps:
 	@$(STEP) 'set-up' scripts/setup.sh verify
+	@scripts/prefetch.sh $(MAKE) verify-checks
+
+.PHONY: verify-checks
+verify-checks:
 	@$(STEP) 'format' cargo fmt --all --check
 	@$(STEP) 'tests of the scripts' bash -euc 'python3 scripts/arrows.py --self-test; python3 scripts/supply_chain.py --self-test; python3 scripts/mutants.py --self-test; python3 scripts/performance.py --self-test; python3 scripts/slowest.py --self-test; python3 scripts/dashboard.py --check'
 	@$(STEP) 'crate dependencies, file lengths and import cycles' python3 scripts/arrows.py
@@ -114,8 +118,8 @@ verify-steps:
 	@$(STEP) 'Python files' scripts/python_checks.sh
 	@$(STEP) 'exposure of the systemd unit' bash -euc '! command -v systemd-analyze >/dev/null || \
 		systemd-analyze security --offline=true --threshold=16 deploy/woad.service >/dev/null'
-	@$(STEP) 'clippy' cargo clippy --locked --workspace --all-targets --quiet -- -D warnings
-	@$(STEP) 'documentation' env RUSTDOCFLAGS='-D warnings' cargo doc --locked --workspace --no-deps --quiet
+	@$(STEP) 'clippy' env CARGO_BUILD_WARNINGS=deny cargo clippy --locked --workspace --all-targets --quiet
+	@$(STEP) 'documentation' scripts/rustdoc.sh
 	@$(MAKE) test
 
 .PHONY: fix

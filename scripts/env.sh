@@ -38,6 +38,15 @@ if [[ -z ${ROCKSDB_LIB_DIR:-} && -e $WOAD_ROCKSDB/librocksdb.a ]]; then
     export CXX="${CXX:-c++}"
 fi
 
+# With huge pages, rustc's allocator (jemalloc) causes far fewer page faults.
+export MALLOC_CONF="${MALLOC_CONF:-thp:always,metadata_thp:always}"
+
+# The wrapper's path is part of the hash of each crate, so all checkouts use one copy.
+if [[ ${WOAD_RELEASE:-} != 1 && -z ${RUSTC_WORKSPACE_WRAPPER:-} ]]; then
+    export RUSTC_WORKSPACE_WRAPPER=$WOAD_CACHE/bin/rustc.sh
+    cmp -s "$root/scripts/rustc.sh" "$RUSTC_WORKSPACE_WRAPPER" || install -D "$root/scripts/rustc.sh" "$RUSTC_WORKSPACE_WRAPPER"
+fi
+
 # In a shared target directory, two checkouts give their crates the same names, and cargo tells them apart only by file times.
 # Back in the older checkout, it would treat the newer one's code as fresh. So a change of checkout discards the fingerprints of
 # our own crates, and the incremental caches, which take gigabytes and are useless to another checkout. Do not run two

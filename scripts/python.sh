@@ -16,7 +16,7 @@ if [[ ! -e $venv/complete ]]; then
         if [[ ! -e $venv/complete ]]; then
             rm -rf "$venv"
             python3 -m venv "$venv"
-            "$venv/bin/python" -m pip install --quiet --disable-pip-version-check --no-deps --requirement "$requirements"
+            "$venv/bin/python" -m pip install --quiet --disable-pip-version-check --no-deps --no-compile --requirement "$requirements"
             "$venv/bin/python" -m pip check
             touch "$venv/complete"
         fi

@@ -227,9 +227,12 @@ fi
 
 if have apt-get && (($(id -u) == 0)); then
     if ((${#missing[@]})); then
+        # apt leaves a CPU idle. It may also replace the compiler, so a failure here is not final.
+        if have g++; then { scripts/rocksdb.sh && rm -f "$WOAD_ROCKSDB/failed"; } & fi
         say "installing ${missing[*]}"
         apt_update
         install_quietly "${missing[@]}"
+        wait
     fi
     if $lacks_promtool; then
         say "fetching Prometheus"
