@@ -28,7 +28,7 @@ impl Fixture {
     }
 
     /// Sends a request twice, asserts that the second one runs no query, and returns its result.
-    async fn repeat<T>(&self, request: impl AsyncFn() -> T) -> T {
+    pub(crate) async fn repeat<T>(&self, request: impl AsyncFn() -> T) -> T {
         request().await;
         let before = self.queries_run();
         let result = request().await;

@@ -8,7 +8,7 @@ use crate::outcome::{StepResult, rejected};
 
 pub(crate) const PROXY_ORIGIN: &str = "https://proxy.example";
 
-fn to_target(client: &str) -> ProtectedOrigin {
+pub(crate) fn to_protected_origin(client: &str) -> ProtectedOrigin {
     ProtectedOrigin { client: client.parse().unwrap(), origin: PROXY_ORIGIN.into() }
 }
 
@@ -16,7 +16,7 @@ impl World {
     /// Obtains an application's cookie in a session, and uses it once.
     pub(crate) fn sign_in_at_proxy(&mut self, session: &Secret, client: &str) -> StepResult {
         let (verifier, nonce) = (self.new_token(), self.random::<12>());
-        let url = forward_auth::authorization_url("", &to_target(client), b"/", verifier.reveal());
+        let url = forward_auth::authorization_url("", &to_protected_origin(client), b"/", verifier.reveal());
         let query = url.as_str().split_once('?').unwrap().1;
         let parameters: Vec<_> = url::form_urlencoded::parse(query.as_bytes()).into_owned().collect();
         let code = self.request_code(session, &parameters)?;
@@ -31,7 +31,7 @@ impl World {
 
     /// Presents a cookie, which must meet the conditions of both a new authorization and a new token.
     pub(super) fn check_at_proxy(&mut self, cookie: &Secret) -> StepResult {
-        let target = to_target(&cookie.client);
+        let target = to_protected_origin(&cookie.client);
         self.query(|view, realm| forward_auth::check(view, realm, &target, Some(&cookie.text)))?.map_err(rejected)?;
         let client = cookie.client.clone();
         let content = TokenContent { audience: client.clone(), client, scopes: Vec::new(), roles: Vec::new() };

@@ -43,7 +43,7 @@ use woad_test_authenticator::{Passkey, PasskeyAlgorithm};
 use woad_test_realm::{HOST_NAME, NOW_MS, TestRealm, vo};
 
 pub(crate) use cli_login::CLI_CLIENT;
-pub(crate) use forward_auth::PROXY_ORIGIN;
+pub(crate) use forward_auth::{PROXY_ORIGIN, to_protected_origin};
 pub(crate) use journal::{Admission, Journal, Stage, TokenContent};
 pub(crate) use required_actions::FactorKind;
 pub(crate) use sign_in::{CA_NAMES, PROVIDER_ISSUER, SignInMethod, provider_account};

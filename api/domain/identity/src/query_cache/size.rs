@@ -16,7 +16,13 @@ pub fn of_strings<'a>(strings: impl IntoIterator<Item = &'a str>) -> usize {
 /// Estimates the memory of a decoded record.
 #[must_use]
 pub fn of_record<T: Table<Row: prost::Message>>(record: &StoredRecord<T>) -> usize {
-    size_of_val(record) + DECODED_RECORD_FACTOR * prost::Message::encoded_len(&record.row)
+    size_of_val(record) + of_message(&record.row)
+}
+
+/// Estimates the memory that a decoded message owns.
+#[must_use]
+pub fn of_message(message: &impl prost::Message) -> usize {
+    DECODED_RECORD_FACTOR * message.encoded_len()
 }
 
 /// Estimates the memory of a JSON object.

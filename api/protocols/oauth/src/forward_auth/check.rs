@@ -1,5 +1,7 @@
 //! The check that a proxy requests before it passes a request on, `GET /forward-auth/{proxy}/{client}`.
 
+use std::sync::Arc;
+
 use axum::response::{AppendHeaders, IntoResponse, Response};
 use http::StatusCode;
 use http::header::{LOCATION, SET_COOKIE};
@@ -46,7 +48,7 @@ enum CheckError {
 
 /// An admitted request, with the work that is only occasionally due.
 struct CheckOutcome {
-    admitted: AdmittedRequest,
+    admitted: Arc<AdmittedRequest>,
     is_refresh_due: bool,
     is_touch_due: bool,
 }
@@ -90,7 +92,10 @@ async fn respond(services: &Services, call: &PublicCall, path: &CheckPath) -> Re
     let client = ClientId::parse(&path.client).map_err(|_| ForwardAuthDenial::UnknownOrigin)?;
     let target = ProtectedOrigin { client, origin: original.origin.clone() };
     match admit(services, call, &target).await {
-        Ok(admitted) => Ok(AppendHeaders(IDENTITY_HEADERS.into_iter().zip(admitted.header_values)).into_response()),
+        Ok(admitted) => {
+            let values = admitted.header_values.iter().map(String::as_str);
+            Ok(AppendHeaders(IDENTITY_HEADERS.into_iter().zip(values)).into_response())
+        }
         Err(CheckError::Denied(denial)) if denial.needs_sign_in() => {
             tracing::debug!(reason = %denial, "forward authentication requires a sign-in");
             Ok(start_sign_in(services, call, &target, &original)?)
@@ -103,7 +108,7 @@ async fn admit(
     services: &Services,
     call: &PublicCall,
     target: &ProtectedOrigin,
-) -> Result<AdmittedRequest, CheckError> {
+) -> Result<Arc<AdmittedRequest>, CheckError> {
     let mut outcome = read_decision(services, call, target).await?;
     if outcome.is_refresh_due {
         let presented = PresentedCredential::Session(outcome.admitted.session.hash());
@@ -128,8 +133,10 @@ async fn read_decision(
 ) -> Result<CheckOutcome, CheckError> {
     let presented = cookie::APPLICATION.get(&call.parts.headers, &target.cookie_suffix());
     let query = |view: &View<'_>| -> Result<Result<CheckOutcome, ForwardAuthDenial>, AbortError> {
-        let Some(realm) = realm::get(view, &call.realm.key)? else { return Ok(Err(ForwardAuthDenial::UnknownOrigin)) };
-        Ok(match forward_auth::check(view, &realm, target, presented)? {
+        let Some(realm) = realm::get_cached(view, &services.query_cache, &call.realm.key)? else {
+            return Ok(Err(ForwardAuthDenial::UnknownOrigin));
+        };
+        Ok(match forward_auth::check_cached(view, &services.query_cache, &realm, target, presented)? {
             Ok(admitted) => Ok(CheckOutcome {
                 is_refresh_due: is_refresh_due(services, view, admitted.session.user())?,
                 is_touch_due: session::is_touch_due(&admitted.session, &realm, view.now()),

@@ -61,12 +61,13 @@ impl Fixture {
         self.call("GET", url.strip_prefix(ORIGIN).unwrap(), &[("cookie", cookies)], "").await
     }
 
-    /// Signs in to the wiki in a session, and returns the wiki's cookie.
+    /// Signs in to the wiki in a session, and returns the wiki's cookie. Its admission is then cached, so every test that
+    /// goes on to revoke it also shows that the cache does not delay the revocation.
     pub(super) async fn enter_wiki(&self, session: &str) -> String {
         let check = self.check_wiki("").await;
         let authorized = self.follow_check(&check, session, "").await;
         let cookie = cookie_from(&self.open_callback(authorized.location(), &cookie_from(&check)).await);
-        assert_eq!(self.check_wiki(&cookie).await.status, 200);
+        assert_eq!(self.repeat(async || self.check_wiki(&cookie).await).await.status, 200);
         cookie
     }
 }

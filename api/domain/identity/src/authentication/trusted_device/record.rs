@@ -92,7 +92,7 @@ pub(crate) fn list(read: &dyn Read, key: &(RealmId, UserId)) -> Result<Vec<Trust
     {
         return Ok(Vec::new());
     }
-    Ok(stored.row.devices.into_iter().filter(|device| read.now().0 < device.expires_ms).collect())
+    Ok(stored.row.devices.into_iter().filter(|device| !read.has_passed(Timestamp(device.expires_ms))).collect())
 }
 
 /// Replaces a user's devices with these, which must be new or come from [`list`].

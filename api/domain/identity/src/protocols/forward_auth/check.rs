@@ -1,6 +1,8 @@
 //! Decides whether a request may reach the application.
 
-use raft_store_core::{AbortError, Read, StoredRecord};
+use std::sync::Arc;
+
+use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, View};
 
 use super::cookie::{CookieContent, ProtectedOrigin};
 use super::error::ForwardAuthDenial;
@@ -11,10 +13,11 @@ use crate::clients::client::{self, Clients};
 use crate::ids::{RealmId, UserId};
 use crate::opaque_token::TokenHash;
 use crate::protocols::oauth::authorize;
+use crate::query_cache::{CachedResult, QueryCache, size};
 use crate::realms::realm::Realms;
 use crate::tokens::audience::Audience;
 use crate::tokens::grant::{self, ActiveUserGrant, InactiveGrantReason};
-use crate::tokens::scope::ScopeList;
+use crate::tokens::scope::{Scope, ScopeList};
 use crate::tokens::token::{self, IssueTokenError, UserAuthentication};
 use crate::users::access_blocker::AccessMethod;
 
@@ -22,7 +25,7 @@ use crate::users::access_blocker::AccessMethod;
 const HOOK_VALIDITY_MS: u64 = 3_600_000;
 
 /// A request that may reach the application.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AdmittedRequest {
     /// The values of [`IDENTITY_HEADERS`](super::IDENTITY_HEADERS), in that order. Each is non-empty printable ASCII.
     pub header_values: [String; 5],
@@ -30,6 +33,15 @@ pub struct AdmittedRequest {
     pub session: LiveSession,
     /// The scopes on which the headers depend.
     pub(super) scopes: ScopeList,
+}
+
+impl CachedResult for AdmittedRequest {
+    fn estimated_bytes(&self) -> usize {
+        let scopes = self.scopes.iter().map(Scope::as_str);
+        size::of_strings(self.header_values.iter().map(String::as_str).chain(scopes))
+            + size::of_record(self.session.user())
+            + size::of_message(self.session.record())
+    }
 }
 
 /// Checks a request with this cookie. `read` must be linearizable, and `realm` must come from it. The caller must also
@@ -55,6 +67,23 @@ pub fn check(
     Ok(match client::get(read, &realm.key, &target.client)? {
         Some(client) => check_client(read, &client, target)?.and(decision),
         None => Err(ForwardAuthDenial::UnknownOrigin),
+    })
+}
+
+/// Like [`check()`], but reuses the admission of a cookie while nothing that it depends on has changed (ADR 88).
+///
+/// # Errors
+/// See [`check()`].
+pub fn check_cached(
+    view: &View<'_>,
+    cache: &QueryCache,
+    realm: &StoredRecord<Realms>,
+    target: &ProtectedOrigin,
+    cookie: Option<&str>,
+) -> Result<Result<Arc<AdmittedRequest>, ForwardAuthDenial>, AbortError> {
+    cache.get_or_run(view, (&realm.key, &target.client, &target.origin, cookie), |view| {
+        view.depend_on(realm)?;
+        check(view, realm, target, cookie)
     })
 }
 
@@ -143,7 +172,8 @@ pub(super) fn admit(
     if let Some(error) = token::check_user_rules(read, realm, subject, rule_target)? {
         return Ok(Err(error.into()));
     }
-    if client.row.has_token_hooks && read.now().0 >= content.hooks_passed_ms.saturating_add(HOOK_VALIDITY_MS) {
+    let hooks_due = Timestamp(content.hooks_passed_ms.saturating_add(HOOK_VALIDITY_MS));
+    if client.row.has_token_hooks && read.has_passed(hooks_due) {
         return Ok(Err(ForwardAuthDenial::HooksDue));
     }
     if !identity.scopes.iter().all(|scope| grant.scope.split(' ').any(|granted| granted == scope.as_str())) {

@@ -10,7 +10,7 @@ mod error;
 mod headers;
 mod sign_in;
 
-pub use check::{AdmittedRequest, check, find_cookie_user, preview_denial};
+pub use check::{AdmittedRequest, check, check_cached, find_cookie_user, preview_denial};
 pub use cookie::ProtectedOrigin;
 pub use denial_message::{decrypt_denial_message, encrypt_denial_message};
 pub use error::ForwardAuthDenial;
