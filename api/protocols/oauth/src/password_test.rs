@@ -3,6 +3,8 @@
 use serde_json::json;
 use woad_identity::Caller;
 use woad_identity::authentication::password;
+use woad_identity::authentication::signin::SignInFailure;
+use woad_identity::events::rejection::FlushKind;
 use woad_test_realm::{cheap_password_hash, vo};
 
 use crate::assertion_test::{post, register};
@@ -55,7 +57,7 @@ async fn password_guessing_reveals_nothing_and_is_throttled() {
 }
 
 #[tokio::test]
-async fn temporary_password_yields_no_token_and_is_not_a_failed_attempt() {
+async fn temporary_password_yields_no_token_and_is_listed_but_not_throttled() {
     let fixture = password_grant_fixture();
     let hash = cheap_password_hash();
     fixture.run_operation(|tx| password::set_temporary(tx, &vo(), ANNA, &hash, &Caller::system()));
@@ -65,6 +67,10 @@ async fn temporary_password_yields_no_token_and_is_not_a_failed_attempt() {
         let text = "User anna has a temporary password: it has to be replaced at the login page first.";
         assert_eq!(response.json()["error_description"], text);
     }
+    let (_, batch) = fixture.rejections.pending_batches(FlushKind::Periodic).pop().unwrap();
+    let counts: Vec<_> =
+        batch.by_origin.into_iter().map(|(origin, count)| (origin.subject, origin.reason, count)).collect();
+    assert_eq!(counts, [(ANNA.to_string(), Some(SignInFailure::ActionRequired), 50)]);
 }
 
 #[tokio::test]

@@ -11,6 +11,7 @@ use prometheus::Registry;
 use woad_http::{Metrics, Services};
 use woad_identity::ClientId;
 use woad_identity::clients::client::{ClientPatch, NewClient};
+use woad_identity::events::rejection::RejectionCounter;
 use woad_identity::lifecycle::activity::ActivityTracker;
 use woad_test_realm::TestRealm;
 pub(crate) use woad_test_realm::{ANNA, FORM_CONTENT_TYPE, HOST_NAME, NOW_MS, TestResponse, send};
@@ -21,6 +22,8 @@ pub(crate) struct Fixture {
     pub(crate) router: Router,
     /// The user and client activity recorded by the router.
     pub(crate) activity: Arc<ActivityTracker>,
+    /// The rejected attempts counted by the router.
+    pub(crate) rejections: Arc<RejectionCounter>,
 }
 
 impl Deref for Fixture {
@@ -59,8 +62,8 @@ impl Fixture {
         let realm = TestRealm::new(woad_http::tables());
         let registry = Registry::new();
         let services = Services::new(realm.store(), Metrics::register(&registry).unwrap());
-        let uses = Arc::clone(&services.activity);
-        let fixture = Self { realm, registry, router: crate::router(services), activity: uses };
+        let (activity, rejections) = (Arc::clone(&services.activity), Arc::clone(&services.rejections));
+        let fixture = Self { realm, registry, router: crate::router(services), activity, rejections };
         for client in ["reader", "poster", "watcher", "idle"] {
             fixture.create_client("vo", client);
         }

@@ -16,6 +16,7 @@ use woad_identity::protocols::oauth::direct::{
     redeem_password,
 };
 use woad_identity::realms::realm;
+use woad_identity::tokens::grant::{GrantError, InactiveGrantReason};
 use woad_identity::tokens::scope::ScopeList;
 use woad_identity::tokens::token::GrantId;
 use woad_identity::{Caller, text};
@@ -68,6 +69,17 @@ async fn redeem_after_hooks(
     }
 }
 
+/// Returns the reason under which a rejected grant appears among the user's recent sign-ins.
+fn find_sign_in_failure(error: &TokenError) -> Option<SignInFailure> {
+    match error {
+        TokenError::Password(PasswordGrantError::Login(error)) => Some((*error).into()),
+        TokenError::Password(PasswordGrantError::Grant(GrantError::Inactive(InactiveGrantReason::UserBlocked(
+            blocked,
+        )))) => Some(blocked.blocker.into()),
+        _ => None,
+    }
+}
+
 /// Counts the attempt, verifies the password, and issues tokens in a second transaction.
 pub(super) async fn grant(
     services: &Services,
@@ -112,11 +124,11 @@ pub(super) async fn grant(
             .map_err(UserRefreshError::from)?;
     let presented = PresentedPassword { attempt: &attempt, proof: &proof, request: token_params };
     let outcome = redeem_after_hooks(services, call, &client, &presented).await?;
-    if let Err(TokenError::Password(PasswordGrantError::Login(error))) = outcome.value {
+    if let Some(failure) = outcome.value.as_ref().err().and_then(find_sign_in_failure) {
         services.rejections.record_sign_in(
             &call.realm.key,
             attempt.target_user(),
-            error.into(),
+            failure,
             Some(client.id().clone()),
             call.context.client_ip(),
         );
