@@ -113,10 +113,14 @@ async fn weak_key_and_unknown_column_are_reported() -> Result<()> {
     let dump = format!("{DUMP}INSERT INTO iam_user_info (id, email, must_use_mfa) VALUES (2, 'zoe@lab.example', 1);");
     fixture.write_file("iam.sql", dump)?;
     let mut keys: Value = serde_json::from_str(&read_keystore()?)?;
+    let mut second = keys["keys"][0].clone();
+    second["kid"] = "rsa2".into();
+    keys["keys"] = vec![keys["keys"][0].take(), second].into();
     keys["keys"][0]["n"] = format!("{}A", "w".repeat(170)).into();
     fixture.write_file("keystore.jwks", keys.to_string())?;
     let report = fixture.import("indigo --dump iam.sql --keystore keystore.jwks").await?;
-    report.assert_line("see to this", &["keystore, rsa1", "1024 bits", "replace the key on the old server"])?;
+    report
+        .assert_line("see to this", &["keystore, rsa1", "1024 bits", "replace the key on the old server", "--signs"])?;
     report.assert_only_lines("not carried", &["iam_user_info.must_use_mfa, 1 row: unknown column"])?;
     fixture.cluster.finish().await
 }

@@ -48,6 +48,21 @@ fn count_modulus_bits(modulus: &str) -> Option<usize> {
     Some((bytes.len() - first) * 8)
 }
 
+/// Returns the reason why a key is not imported. `modulus` is empty unless it is an RSA key.
+fn find_key_defect(public: &str, modulus: &str) -> Option<String> {
+    if PUBLISHED_KEY_PREFIXES.iter().any(|start| public.starts_with(start)) {
+        let reason = "is not imported: its private key is published in INDIGO IAM's source code, so anyone can forge \
+            the old server's tokens";
+        return Some(reason.to_owned());
+    }
+    let bits = count_modulus_bits(modulus).filter(|bits| *bits < MIN_RSA_BITS)?;
+    Some(format!(
+        "is not imported, because it has {bits} bits instead of at least {MIN_RSA_BITS}: services will reject the old \
+         server's access tokens as soon as they fetch Woad's keys. To avoid that, replace the key on the old server a \
+         day before the cutover"
+    ))
+}
+
 /// Adds each key of the keystore.
 pub(super) fn add_signing_keys(
     plan: &mut ImportPlan,
@@ -76,18 +91,10 @@ pub(super) fn add_signing_keys(
     for key in keys {
         let kid = text_field(key, "kid");
         let public = text_field(key, "n") + &text_field(key, "x");
-        if PUBLISHED_KEY_PREFIXES.iter().any(|start| public.starts_with(start)) {
-            let reason = "is not imported: its private key is published in INDIGO IAM's source code, so anyone can \
-                forge the old server's tokens";
-            plan.report_row(RowVerdict::Urgent, ("keystore", &kid), reason);
-            continue;
-        }
-        if let Some(bits) = count_modulus_bits(&text_field(key, "n")).filter(|bits| *bits < MIN_RSA_BITS) {
-            let reason = format!(
-                "is not imported, because it has {bits} bits instead of at least {MIN_RSA_BITS}: services will reject the \
-                 old server's access tokens as soon as they fetch Woad's keys. To avoid that, replace the key on the old \
-                 server a day before the cutover"
-            );
+        if let Some(mut reason) = find_key_defect(&public, &text_field(key, "n")) {
+            if kid == active_kid && keys.len() > 1 {
+                reason.push_str(". If the old server signs with another key of the keystore, choose it with --signs");
+            }
             plan.report_row(RowVerdict::Urgent, ("keystore", &kid), reason);
             continue;
         }
