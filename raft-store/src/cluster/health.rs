@@ -108,6 +108,11 @@ impl Cluster {
         recent
     }
 
+    /// Returns whether another member has created a report at or after this boot time. It may have been forwarded.
+    pub(super) fn has_reported_since(&self, node: u64, boot_time: Duration) -> bool {
+        self.health_reports.latest.lock().get(&node).is_some_and(|(created_at, _)| *created_at >= boot_time)
+    }
+
     /// Returns the reports to forward to other members.
     pub(super) fn outgoing_reports(&self) -> Vec<proto::MemberReport> {
         self.recent_reports().into_iter().map(|(node, report)| to_message(node, report)).collect()

@@ -348,25 +348,33 @@ pub fn finish_key_rotation(
     Ok(true)
 }
 
-/// Stops waiting for these nodes, which cannot return once the rotations have finished. Returns whether any rotation
-/// was in progress; commit if so.
+/// Makes all rotations stop waiting for those of `nodes` that one of them is waiting for. They cannot return once the
+/// rotations have finished. Returns these nodes; commit if there are any.
 ///
 /// # Errors
 /// Only an [`AbortError`], which the caller must propagate.
-pub fn skip_nodes(tx: &mut Tx<'_>, nodes: &[u64]) -> Result<bool, AbortError> {
-    let mut any_changed = false;
+pub fn skip_pending_nodes(tx: &mut Tx<'_>, nodes: &[u64]) -> Result<Vec<u64>, AbortError> {
+    let (mut rotations, mut skipped) = (Vec::new(), Vec::new());
     for target in [RotationTarget::ClusterKey, RotationTarget::Ca] {
-        if let Some(mut row) = find_in_progress(tx, target)? {
-            row.skipped_nodes.extend(nodes);
-            row.skipped_nodes.sort_unstable();
-            row.skipped_nodes.dedup();
-            put_rotation(tx, target, row)?;
-            let skipped = nodes.iter().map(ToString::to_string).collect::<Vec<_>>().join(",");
-            events::record(tx, events::ROTATION_FORCED, target.name().to_owned(), format!("left_behind={skipped}"));
-            any_changed = true;
+        if let Some(row) = find_in_progress(tx, target)? {
+            skipped.extend(pending_nodes(tx, target, &row, nodes)?);
+            rotations.push((target, row));
         }
     }
-    Ok(any_changed)
+    if skipped.is_empty() {
+        return Ok(skipped);
+    }
+    skipped.sort_unstable();
+    skipped.dedup();
+    let list = skipped.iter().map(ToString::to_string).collect::<Vec<_>>().join(",");
+    for (target, mut row) in rotations {
+        row.skipped_nodes.extend(&skipped);
+        row.skipped_nodes.sort_unstable();
+        row.skipped_nodes.dedup();
+        put_rotation(tx, target, row)?;
+        events::record(tx, events::ROTATION_FORCED, target.name().to_owned(), format!("left_behind={list}"));
+    }
+    Ok(skipped)
 }
 
 /// Discards all rotations, because a new incarnation starts with the keys that its only node holds.
@@ -379,4 +387,30 @@ pub(super) fn clear_all(tx: &mut Tx<'_>) -> Result<(), AbortError> {
     }
     tx.touch::<JoinTokensNotBefore>(&());
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use raft_store_core::TxDecision;
+    use raft_store_core::memory::MemoryStore;
+
+    use super::*;
+    use crate::trust::testing::NOW;
+
+    #[test]
+    fn only_nodes_that_a_rotation_is_waiting_for_are_skipped() {
+        let store = MemoryStore::new(NOW, crate::trust::TABLES);
+        let skip = || store.run(|tx| skip_pending_nodes(tx, &[2, 3]).map(TxDecision::Commit)).unwrap();
+        assert!(skip().is_empty(), "no rotation is in progress");
+        let key = vec![7; 8];
+        let start_rotation = |tx: &mut Tx<'_>| {
+            let row = RotationRow { cluster_key_id: key.clone(), ..RotationRow::default() };
+            put_rotation(tx, RotationTarget::ClusterKey, row)?;
+            confirm(tx, 2, &ConfirmationRow { cluster_key: key.clone(), ..ConfirmationRow::default() })
+        };
+        store.run(|tx| start_rotation(tx).map(TxDecision::Commit)).unwrap();
+        assert_eq!(skip(), [3]);
+        let row = store.with_view(|view| find_in_progress(view, RotationTarget::ClusterKey)).unwrap().unwrap();
+        assert_eq!(row.skipped_nodes, [3]);
+    }
 }
