@@ -41,10 +41,11 @@ fi
 # With huge pages, rustc's allocator (jemalloc) causes far fewer page faults.
 export MALLOC_CONF="${MALLOC_CONF:-thp:always,metadata_thp:always}"
 
-# The wrapper's path is part of the hash of each crate, so all checkouts use one copy.
-if [[ ${WOAD_RELEASE:-} != 1 && -z ${RUSTC_WORKSPACE_WRAPPER:-} ]]; then
-    export RUSTC_WORKSPACE_WRAPPER=$WOAD_CACHE/bin/rustc.sh
-    cmp -s "$root/scripts/rustc.sh" "$RUSTC_WORKSPACE_WRAPPER" || install -D "$root/scripts/rustc.sh" "$RUSTC_WORKSPACE_WRAPPER"
+# The wrapper's path is part of the hash of each crate, so all checkouts use one copy. A compiler cache such as sccache
+# would not see the options that it adds.
+if [[ ${WOAD_RELEASE:-} != 1 && -z ${RUSTC_WORKSPACE_WRAPPER:-}${RUSTC_WRAPPER:-} ]]; then
+    export RUSTC_WORKSPACE_WRAPPER=$WOAD_CACHE/bin/compiler_wrapper.sh
+    cmp -s "$root/scripts/compiler_wrapper.sh" "$RUSTC_WORKSPACE_WRAPPER" || install -D "$root/scripts/compiler_wrapper.sh" "$RUSTC_WORKSPACE_WRAPPER"
 fi
 
 # In a shared target directory, two checkouts give their crates the same names, and cargo tells them apart only by file times.

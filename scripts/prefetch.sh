@@ -12,5 +12,5 @@ nice -n 19 bash -c '
     scripts/node_modules.sh
     wait' </dev/null >/dev/null 2>&1 &
 set +m
-trap 'kill -- "-$!" 2>/dev/null || true' EXIT
+trap '[[ -z $(jobs -pr) ]] || kill -- "-$!"' EXIT
 "$@"

@@ -11,12 +11,12 @@ key=$({ python3 --version; cat "$requirements"; } | sha256sum | cut -c1-16)
 venv=$WOAD_CACHE/python-$key
 if [[ ! -e $venv/complete ]]; then
     {
-        exec 9>"$WOAD_CACHE/python.lock"
+        exec 9>"$venv.lock"
         flock 9 # two test runs may start concurrently
         if [[ ! -e $venv/complete ]]; then
             rm -rf "$venv"
             python3 -m venv "$venv"
-            "$venv/bin/python" -m pip install --quiet --disable-pip-version-check --no-deps --no-compile --requirement "$requirements"
+            "$venv/bin/python" -m pip install --quiet --disable-pip-version-check --no-deps --requirement "$requirements"
             "$venv/bin/python" -m pip check
             touch "$venv/complete"
         fi

@@ -228,7 +228,12 @@ fi
 if have apt-get && (($(id -u) == 0)); then
     if ((${#missing[@]})); then
         # apt leaves a CPU idle. It may also replace the compiler, so a failure here is not final.
-        if have g++; then { scripts/rocksdb.sh && rm -f "$WOAD_ROCKSDB/failed"; } & fi
+        if have g++; then
+            set -m
+            { scripts/rocksdb.sh && rm -f "$WOAD_ROCKSDB/failed"; } </dev/null &
+            set +m
+            trap '[[ -z $(jobs -pr) ]] || kill -- "-$!"' EXIT
+        fi
         say "installing ${missing[*]}"
         apt_update
         install_quietly "${missing[@]}"
