@@ -12,6 +12,6 @@ case $1 in
         [[ -e $CARGO_TARGET_DIR/debug/woadctl ]] || first+="build Woad (about seven minutes on two cores, later seconds), "
         echo "make demo: ${first}start three nodes, and kill one under load (half a minute)" ;;
     test)
-        compgen -G "$CARGO_TARGET_DIR/debug/build/woad-tests/*/out/provisioning-*" >/dev/null || first+="build Woad and its tests (about 12 minutes on two cores, later less), "
-        echo "make test: ${first}run all tests (about 13 minutes)" ;;
+        compgen -G "$CARGO_TARGET_DIR/debug/build/woad-tests/*/out/provisioning-*" >/dev/null || first+="build Woad and its tests (15 to 25 minutes on two cores, later less), "
+        echo "make test: ${first}run all tests (about half an hour)" ;;
 esac
