@@ -38,7 +38,7 @@ if [[ -z ${ROCKSDB_LIB_DIR:-} && -e $WOAD_ROCKSDB/librocksdb.a ]]; then
     export CXX="${CXX:-c++}"
 fi
 
-# With huge pages, rustc's allocator (jemalloc) causes far fewer page faults.
+# Lets rustc's allocator (jemalloc) use huge pages.
 export MALLOC_CONF="${MALLOC_CONF:-thp:always,metadata_thp:always}"
 
 # The wrapper's path is part of the hash of each crate, so all checkouts use one copy. A compiler cache such as sccache
