@@ -1,4 +1,4 @@
-//! A first measurement of everything, in about seven minutes.
+//! The main benchmark: everything that is quick to set up.
 
 use std::path::Path;
 

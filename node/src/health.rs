@@ -11,7 +11,7 @@ use crate::phase::NodePhase;
 /// A quorum must have responded within this time. A partitioned node becomes unready in less than 2 s, so that the load
 /// balancer stops sending it requests, but a node stays ready during an election (400 to 800 ms).
 pub const MAX_QUORUM_AGE: Duration = Duration::from_millis(1500);
-/// The maximum number of committed entries that wait to be applied: well under a second's worth.
+/// The maximum number of committed entries that wait to be applied. A node that is further behind would delay reads.
 pub const MAX_APPLY_LAG: u64 = 10_000;
 /// The maximum offset of the clock from the voters' median, in ms.
 pub const MAX_CLOCK_OFFSET_MS: u64 = 5_000;

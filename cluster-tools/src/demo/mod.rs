@@ -91,10 +91,7 @@ pub(crate) async fn run(args: DemoArgs) -> Result<(), Box<DemoStepError>> {
     }
     let reporter = Reporter::new(args.verbose, args.check);
     let mut cluster = DemoCluster::new(&args, &reporter).map_err(|cause| DemoStepError::boxed("preparing", cause))?;
-    reporter.print_line(
-        "Three nodes on this machine form a cluster, lose their leader, and then lose all their data. This \
-        takes about 25 seconds.",
-    );
+    reporter.print_line("Three nodes on this machine form a cluster, lose their leader, and then lose all their data.");
     reporter.print_detail(&format!("All their files are in {}", cluster.path().display()));
     let steps_finished = Cell::new(false);
     let outcome = tokio::select! {

@@ -44,9 +44,8 @@ const DEFAULT_PASSWORD_QUEUE: u32 = 64;
 #[serde(default, deny_unknown_fields)]
 #[schemars(rename = "Limits")]
 pub struct LimitsConfig {
-    /// Maximum number of open connections on the HTTPS listeners, about 40 KiB each. At the limit, a new connection
-    /// evicts one that has not sent a request yet or has been idle longest. If all connections are busy, the new one is
-    /// closed.
+    /// Maximum number of open connections on the HTTPS listeners. At the limit, a new connection evicts one that has
+    /// not sent a request yet or has been idle longest. If all connections are busy, the new one is closed.
     pub connections: u32,
     /// Maximum number of connections from one IPv4 address or IPv6 /64. Addresses in `https.trusted_proxies` are
     /// exempt; with `https.proxy_protocol`, their connections are counted against the client's address.

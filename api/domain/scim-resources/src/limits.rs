@@ -38,26 +38,26 @@ pub const TABLE: &[(&str, &str, &str)] = &[
     ("Nesting depth of a filter", "32", "parsing and evaluation recurse to this depth"),
     ("Comparisons per filter", "64", "each is evaluated for every scanned resource"),
     ("Length of a path or attribute name", "1 KiB", "three times the longest supported attribute name"),
-    ("Resources per page", "100", "a user with every attribute takes about 10 KiB"),
+    ("Resources per page", "100", "bounds the size of a response"),
     ("Attributes named in a request", "100", "more than the number of attributes in the schema"),
     (
         "Resources scanned to filter or sort by attributes other than names, email addresses, `active` \
          and timestamps",
         "10000",
-        "about 100 ms of CPU time; use a cursor to go further",
+        "bounds the CPU time of a request; use a cursor to go further",
     ),
     (
         "Resources counted while a node builds its in-memory lists after starting",
         "100000",
-        "about 500 ms of CPU time; above this, the response is 503",
+        "bounds the CPU time of a request; above this, the response is 503",
     ),
     (
         "Group members returned when the request does not ask for them",
         "1000",
         "a group is read more often than its members; a larger group is returned without any members",
     ),
-    ("Members per response", "10000", "about 2 MiB"),
-    ("Memberships scanned without an index", "30000", "about 200 ms of CPU time"),
+    ("Members per response", "10000", "bounds the size of a response"),
+    ("Memberships scanned without an index", "30000", "bounds the CPU time of a request"),
     (
         "Members added or removed atomically",
         "100",

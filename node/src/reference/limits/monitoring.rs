@@ -17,7 +17,7 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
         (
             "Time to wait for the responses to a consistency check",
             format_millis(ROUND_TIMEOUT_MS),
-            "a large state takes minutes to read",
+            "each node reads its whole state",
         ),
         (
             "Interval between batches of rejected operations",

@@ -26,7 +26,7 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
         (
             "Readiness: committed entries not yet applied",
             MAX_APPLY_LAG.to_string(),
-            "a node applies this many in well under a second",
+            "a node that is further behind would delay reads",
         ),
         (
             "Readiness: clock offset from the voters' median",

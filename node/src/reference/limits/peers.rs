@@ -20,7 +20,7 @@ pub(super) fn list_limits() -> Vec<LimitRow> {
         (
             "Handshake timeout on the peer port",
             format_duration(HANDSHAKE_TIMEOUT),
-            "a handshake between members takes milliseconds",
+            "a silent peer holds a connection until then",
         ),
         (
             "Connections without a certificate on the peer port",
