@@ -146,9 +146,9 @@ bench-quick: bench-build ## run the short benchmarks against etcd and oidc-provi
 .PHONY: bench
 bench: export WOAD_BENCH_JSON = docs/performance.json
 bench: export WOAD_BENCH_SVG = docs/performance.svg
-bench: bench-quick ## run all benchmarks (over an hour) and write the results to docs/; LARGE='--users 100000' sets the size
+bench: bench-quick ## run bench-quick, large data sets, backup, directory, decisions, saml-idps and realm-size, and update docs/; LARGE='--users 100000' sets the size
 	@$(SH) 'WOAD_BENCH_JSON=docs/performance-large.json exec "$$CARGO_TARGET_DIR/release/woad-benches" large $(LARGE)'
-	@$(SH) 'WOAD_BENCH_JSON=docs/performance-backup.json WOAD_PEERS="$$(scripts/peers.sh)" \
+	@$(SH) 'unset WOAD_BENCH_JSON; WOAD_PEERS="$$(scripts/peers.sh)" \
 		exec "$$CARGO_TARGET_DIR/release/woad-benches" backup $(USERS)'
 	@$(SH) 'unset WOAD_BENCH_JSON; exec "$$CARGO_TARGET_DIR/release/woad-benches" directory'
 	@$(SH) 'unset WOAD_BENCH_JSON; exec "$$CARGO_TARGET_DIR/release/woad-benches" decisions'
