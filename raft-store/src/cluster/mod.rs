@@ -108,7 +108,7 @@ pub(crate) struct Cluster {
     pub(crate) manual_compaction: CompactionTracker,
     /// The cluster key that this node last generated for a rotation, and when.
     pub(crate) new_key: parking_lot::Mutex<Option<(ClusterKeyId, tokio::time::Instant)>>,
-    /// Serialises membership and leadership changes.
+    /// Serialises membership and leadership changes, and the rotation steps on which they depend.
     pub(crate) change_lock: tokio::sync::Mutex<()>,
     pub(crate) tasks: TrackedTasks,
     /// The highest vote that this node has granted to others since it started.

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use openraft::ChangeMembers;
 use raft_store_core::cluster::ClusterError;
-use raft_store_core::{AttemptId, NodeId, StoreError, StoreRequest, TxDecision};
+use raft_store_core::{AttemptId, Freshness, NodeId, StoreError, StoreRequest, TxDecision};
 use tonic::Status;
 
 use super::disk_probe::describe_failure;
@@ -16,7 +16,7 @@ use super::rotate::{CA_ROTATION_IN_PROGRESS, ClusterKeyChoice, RecoveryBundleTex
 use super::{Cluster, error_to_status};
 use crate::proto;
 use crate::trust::events;
-use crate::trust::rotation::JoinTokensNotBefore;
+use crate::trust::rotation::{self, JoinTokensNotBefore, RotationTarget};
 use crate::types::members_until_removal;
 
 /// How long a membership change may take.
@@ -100,7 +100,7 @@ impl Cluster {
         }
         let _change = self.lock_changes().await?;
         let request = StoreRequest { id: "cluster remove".to_owned(), timeout: MEMBERSHIP_CHANGE_TIMEOUT };
-        let material = if rotate {
+        let material = if rotate && self.will_start_rotation(&request, node).await? {
             Some(self.generate_rotation_material(&request, ClusterKeyChoice::GenerateNew).await?)
         } else {
             None
@@ -130,6 +130,20 @@ impl Cluster {
             None if is_removed => Ok(None),
             None => Err(self.outcome_unknown()),
         }
+    }
+
+    /// Returns whether a removal will start new rotations, which it does not if it is already recorded. This must be
+    /// known before a key is generated, because that key replaces the only stored copy of a running rotation's key.
+    async fn will_start_rotation(&self, request: &StoreRequest, node: u64) -> Result<bool, ClusterError> {
+        let read = self.store.view(request, Freshness::Linearizable, |view| {
+            let is_issuing = rotation::find_in_progress(view, RotationTarget::Ca)?.is_some_and(|row| row.is_issuing);
+            Ok((nodes::current_node_ids(view)?.contains(&node), is_issuing))
+        });
+        let (is_current, is_issuing) = read.await?.value;
+        if is_current && is_issuing {
+            return Err(ClusterError::Unsafe(CA_ROTATION_IN_PROGRESS.to_owned()));
+        }
+        Ok(is_current)
     }
 
     /// Waits until a recorded removal has taken effect in Raft's membership, and returns whether that happened in time.

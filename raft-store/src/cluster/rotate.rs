@@ -71,6 +71,10 @@ impl RotationState {
     const fn is_rotating(&self) -> bool {
         self.key.is_some() || self.ca.is_some()
     }
+
+    fn has_skipped(&self, node: u64) -> bool {
+        self.key.iter().chain(&self.ca).any(|row| row.skipped_nodes.contains(&node))
+    }
 }
 
 /// The cluster key that a rotation's material contains.
@@ -245,7 +249,7 @@ impl Cluster {
             trusted_pins: credentials.tls.trusted_pins().iter().map(|pin| pin.0.to_vec()).collect(),
             issuer_pin: credentials.tls.issuer_pin().map_or_default(|pin| pin.0.to_vec()),
         };
-        if confirmation == state.confirmation {
+        if confirmation == state.confirmation && !state.has_skipped(self.node) {
             return;
         }
         let request = Self::trust_request();
@@ -264,6 +268,8 @@ impl Cluster {
         let commit_if_changed =
             |changed: bool| if changed { TxDecision::Commit(changed) } else { TxDecision::NoWrite(changed) };
         let step_result = if state.ca.is_some() && state.ready {
+            // A removal relies on the phase that it has read.
+            let Ok(_change_lock) = self.lock_changes().await else { return };
             let advance = self.internal_store.transact(&request, |tx| {
                 let nodes = nodes::current_node_ids(tx)?;
                 rotation::advance_ca_rotation(tx, &nodes).map(commit_if_changed)

@@ -283,16 +283,26 @@ pub fn begin_key_rotation(
     Ok(())
 }
 
-/// Records a node's progress. Returns whether that changed anything; commit if it did.
+/// Records a node's progress. If the node was skipped, the rotations wait for it again: it counts towards the quorum,
+/// so their later phases must not lock it out. Returns whether anything changed; commit if it did.
 ///
 /// # Errors
 /// Only an [`AbortError`], which the caller must propagate.
 pub fn confirm(tx: &mut Tx<'_>, node: u64, row: &ConfirmationRow) -> Result<bool, AbortError> {
-    if load_confirmation(tx, node)? == *row {
-        return Ok(false);
+    let mut has_changed = load_confirmation(tx, node)? != *row;
+    if has_changed {
+        let _ = tx.put::<Confirmations>(node, row.clone())?;
     }
-    let _ = tx.put::<Confirmations>(node, row.clone())?;
-    Ok(true)
+    for target in [RotationTarget::ClusterKey, RotationTarget::Ca] {
+        if let Some(mut rotation) = find_in_progress(tx, target)?
+            && rotation.skipped_nodes.contains(&node)
+        {
+            rotation.skipped_nodes.retain(|skipped| *skipped != node);
+            put_rotation(tx, target, rotation)?;
+            has_changed = true;
+        }
+    }
+    Ok(has_changed)
 }
 
 /// Advances the CA rotation to its next phase, if no node is pending. Returns whether it advanced; commit if it did.
@@ -412,5 +422,23 @@ mod tests {
         assert_eq!(skip(), [3]);
         let row = store.with_view(|view| find_in_progress(view, RotationTarget::ClusterKey)).unwrap().unwrap();
         assert_eq!(row.skipped_nodes, [3]);
+    }
+
+    #[test]
+    fn rotations_wait_again_for_a_skipped_node_that_confirms() {
+        let store = MemoryStore::new(NOW, crate::trust::TABLES);
+        let targets = [RotationTarget::ClusterKey, RotationTarget::Ca];
+        let row = RotationRow { cluster_key_id: vec![7; 8], skipped_nodes: vec![2, 3], ..RotationRow::default() };
+        for target in targets {
+            store.run(|tx| put_rotation(tx, target, row.clone()).map(TxDecision::Commit)).unwrap();
+        }
+        let confirm_no_progress =
+            || store.run(|tx| confirm(tx, 3, &ConfirmationRow::default()).map(TxDecision::Commit)).unwrap();
+        assert!(confirm_no_progress());
+        for target in targets {
+            let row = store.with_view(|view| find_in_progress(view, target)).unwrap().unwrap();
+            assert_eq!(store.with_view(|view| pending_nodes(view, target, &row, &[2, 3])).unwrap(), [3]);
+        }
+        assert!(!confirm_no_progress());
     }
 }

@@ -112,6 +112,15 @@ impl KeyringSealer {
         }))
     }
 
+    /// Discards all keys, because the keyring of a view needs a cluster key that this node lacks. The data key that it
+    /// knows has been retired, and must not seal anything more. Keys from a later view are kept.
+    pub fn discard_keys(&self, view: &View<'_>) {
+        if self.keyring.load().as_ref().is_some_and(|ring| ring.revision <= view.revision()) {
+            self.keyring.store(None);
+            self.cluster_key.store(None);
+        }
+    }
+
     /// Returns whether the node can neither seal nor open fields.
     #[must_use]
     pub fn is_sealed(&self) -> bool {

@@ -213,6 +213,57 @@ async fn node_left_behind_is_locked_out_and_the_rotation_continues() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn node_left_behind_by_a_key_rotation_is_sealed_until_it_gets_the_key() {
+    let (mut members, _) = start_cluster_with_bundle(|_| {}).await;
+    let leader = wait_for_leader(&members).await;
+    let stopped_index = (leader + 1) % 3;
+    let id = control(&members[stopped_index]).status().node;
+    members[stopped_index].stop().await;
+    rotate_key(&members[leader]).await;
+    wait_until("the rotation waits for the stopped member", || pending_nodes(&members[leader]) == [vec![id]]).await;
+    assert_eq!(control(&members[leader]).finish_rotation(&StoreRequest::new("test")).await.unwrap(), [id]);
+    wait_until_finished(&members).await;
+
+    members[stopped_index].start().await;
+    wait_until("the member is sealed", || control(&members[stopped_index]).status().sealed).await;
+    let key_file = |index: usize| members[index].options.data_dir.join("cluster.key");
+    std::fs::copy(key_file(leader), key_file(stopped_index)).unwrap();
+    wait_until("the member is unsealed", || !control(&members[stopped_index]).status().sealed).await;
+    stop_all(&mut members).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn refused_removal_keeps_the_key_of_the_running_rotation() {
+    let (mut members, _) = start_cluster_with_bundle(|_| {}).await;
+    let leader = wait_for_leader(&members).await;
+    let (removed_index, blocked_index) = ((leader + 1) % 3, (leader + 2) % 3);
+    let [removed_id, blocked_id] = [removed_index, blocked_index].map(|index| control(&members[index]).status().node);
+    // A file in place of its directory keeps the member from storing a certificate of the new CA.
+    let peer_dir = members[blocked_index].options.data_dir.join("peer");
+    std::fs::remove_dir_all(&peer_dir).unwrap();
+    std::fs::write(&peer_dir, "").unwrap();
+
+    let (control, request) = (control(&members[leader]), StoreRequest::new("test"));
+    let text = control.remove(&request, removed_id, MemberData::MayExist).await.unwrap().unwrap();
+    members[removed_index].stop().await;
+    wait_until("the new CA issues certificates", || {
+        control.status().trust.rotations.iter().any(|rotation| rotation.stage.contains("gets a certificate"))
+    })
+    .await;
+    let error = control.remove(&request, blocked_id, MemberData::MayExist).await.unwrap_err();
+    assert!(error.to_string().contains("the CA is being rotated"), "{error}");
+
+    std::fs::remove_file(&peer_dir).unwrap();
+    wait_until_finished(&members).await;
+    let key = RecoveryBundle::from_text(&text).unwrap().cluster_key;
+    for index in [leader, blocked_index] {
+        assert_eq!(load_cluster_key(&members[index]).id(), key.id());
+    }
+    drop(control);
+    stop_all(&mut members).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn no_node_is_left_behind_without_a_quorum_or_while_it_restarts() {
     let (mut members, _) = start_cluster_with_bundle(|_| {}).await;
     let leader = wait_for_leader(&members).await;
