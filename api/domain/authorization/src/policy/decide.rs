@@ -10,6 +10,7 @@ use serde_json::{Map, Value};
 use woad_identity::clients::cedar_policies::PolicySets;
 use woad_identity::clients::client::Clients;
 use woad_identity::query_cache::QueryCache;
+use woad_identity::realms::realm;
 use woad_identity::tokens::token::VerifiedToken;
 use woad_identity::users::app_role::{CatalogueCache, RoleName};
 use woad_identity::{Caller, RealmId, RecordKey as _, UserId, access, unchecked};
@@ -196,6 +197,10 @@ impl DecisionClient {
             // The client's record is from the view in which its token was verified.
             cache.get_or_run(view, (self.key(), self.0.revision, user), |view| {
                 view.depend_on(&self.0)?;
+                // A restore may have begun since then, and left the user without a group that a policy forbids.
+                if realm::get(view, &self.key().0)?.is_none() {
+                    return Ok(Err(DenialReason::UnknownSubject));
+                }
                 // The policies' schema determines which attributes refer to other users.
                 self.policy_revision(view)?;
                 self.load_subject(view, engine, user)

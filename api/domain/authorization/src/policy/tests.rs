@@ -2,6 +2,7 @@
 
 use proptest::prelude::*;
 use serde_json::{Value, json};
+use woad_identity::query_cache::QueryCache;
 use woad_identity::realms::realm;
 use woad_identity::users::admin_role::RoleHolder::User;
 use woad_identity::users::group::{self, GroupPatch};
@@ -90,6 +91,18 @@ fn a_forbid_that_cannot_be_evaluated_forbids() {
     }
     fixture.set_attribute(BEN, "age", "30", Provenance::SelfService);
     assert_eq!(fixture.decide("ben", &read)["reason"], "forbid_failed");
+}
+
+#[test]
+fn nothing_is_permitted_once_the_realm_is_out_of_service() {
+    let fixture = Fixture::new();
+    fixture.save_policies(SCHEMA, PERMIT_ALL).unwrap();
+    let (cache, read) = (QueryCache::default(), build_request("read", &json!({})));
+    let decide =
+        || fixture.with_engine(|view, client, engine| client.decide_cached(view, &cache, engine, "mira", &read));
+    assert!(decide().is_ok());
+    fixture.run_operation(|tx| realm::delete(tx, &vo(), 60, &root()));
+    assert_eq!(decide().unwrap_err().reason, DenialReason::UnknownSubject);
 }
 
 #[test]
