@@ -288,6 +288,22 @@ async fn certificate_bound_token_is_valid_only_with_that_certificate() {
 }
 
 #[tokio::test]
+async fn each_token_of_a_client_is_bound_to_the_certificate_of_its_request() {
+    let mut fixture = Fixture::with_user();
+    fixture.update_client("reader", json!({"tls_client_certificate_bound_access_tokens": true}));
+    let base_router = fixture.router.clone();
+    for file in ["alice.pem", "proxy.pem", "alice.pem"] {
+        let chain = certificate_test::load_chain(&certificate_test::testdata_dir().join(file));
+        let certificates = woad_http::ClientCertChain::from_handshake(Some(&chain));
+        fixture.router = base_router.clone().layer(axum::Extension(certificates));
+        let token = fixture.obtain_client_token("reader", "").await;
+        assert_eq!(fixture.introspect(&token).await["cnf"], json!({"x5t#S256": hash(&chain[0])}), "{file}");
+    }
+    fixture.router = base_router;
+    assert_eq!(fixture.post_form("/token", "reader", GRANT).await.error(), (400, "invalid_request".to_owned()));
+}
+
+#[tokio::test]
 async fn dpop_proof_does_not_replace_required_certificate() {
     let fixture = Fixture::with_user();
     fixture.update_client("reader", json!({"tls_client_certificate_bound_access_tokens": true}));

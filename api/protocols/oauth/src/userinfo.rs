@@ -51,7 +51,7 @@ pub(crate) async fn handle(services: Services, UserinfoCall(call): UserinfoCall)
     let token = &call.bearer.token;
     let keys = &services.keys;
     let query = |view: &View<'_>| {
-        services.query_cache.get_or_run(view, (&realm.key, realm.revision, &call.bearer.digest), |view| {
+        services.query_cache.get_or_run(view, (&realm.key, realm.revision, &call.bearer.digest, token.user), |view| {
             view.depend_on(realm)?;
             build_userinfo(view, realm, keys, token)
         })

@@ -103,8 +103,8 @@ impl QueryCache {
         Self { entries: Cache::with_weighter(items, CAPACITY_BYTES, EntryWeighter), observer: Box::new(observer) }
     }
 
-    /// Returns the result that `query` has in this view, from the cache if possible. Rejections are not cached, so a
-    /// caller without valid credentials cannot fill the cache with them.
+    /// Returns the result that `query` has in this view, from the cache if possible. Rejections are not cached, so
+    /// invented names and tokens cannot fill the cache.
     ///
     /// The result may depend only on `parameters`, on what the query reads from the view that it is given, and on
     /// records that it passes to [`View::depend_on`].
