@@ -108,6 +108,11 @@ impl Cluster {
         recent
     }
 
+    /// Returns whether a member has reported recently, and without a failure.
+    pub(super) fn has_reported_no_failure(&self, node: u64) -> bool {
+        self.recent_reports().get(&node).is_some_and(|report| report.failure.is_none())
+    }
+
     /// Returns whether another member has created a report at or after this boot time. It may have been forwarded.
     pub(super) fn has_reported_since(&self, node: u64, boot_time: Duration) -> bool {
         self.health_reports.latest.lock().get(&node).is_some_and(|(created_at, _)| *created_at >= boot_time)

@@ -268,8 +268,11 @@ impl Cluster {
         let commit_if_changed =
             |changed: bool| if changed { TxDecision::Commit(changed) } else { TxDecision::NoWrite(changed) };
         let step_result = if state.ca.is_some() && state.ready {
-            // A removal relies on the phase that it has read.
+            // A removal relies on the phase that it has read, and holds this lock on the leader.
             let Ok(_change_lock) = self.lock_changes().await else { return };
+            if self.raft.as_leader().is_err() {
+                return;
+            }
             let advance = self.internal_store.transact(&request, |tx| {
                 let nodes = nodes::current_node_ids(tx)?;
                 rotation::advance_ca_rotation(tx, &nodes).map(commit_if_changed)

@@ -23,6 +23,12 @@ impl Cluster {
         if self.is_unreachable_leader() && has_candidate() {
             return Some(("the other members cannot reach this leader", 0));
         }
+        // Backups and other jobs of the leader need the cluster key.
+        if self.sealer.is_sealed()
+            && let Some(to) = self.transfer_candidates().into_iter().find(|node| self.has_reported_no_failure(*node))
+        {
+            return Some(("this node lacks the cluster key", to));
+        }
         let newer = self.proposer.take_newer_origin()?;
         let to = self.find_newer_candidate(newer)?;
         Some(("another member writes records of a table that this version does not know", to))

@@ -35,6 +35,9 @@ impl StateObserver for InternalTableObserver {
         }
         if let Err(error) = self.open_keyring(&view) {
             tracing::error!(target: LOG_TARGET, %error, "this node is sealed");
+            if let Err(error) = self.sealer.discard_retired_keys(&view) {
+                tracing::error!(target: LOG_TARGET, %error, "failed to read the keyring");
+            }
         }
     }
 }
@@ -45,7 +48,7 @@ impl InternalTableObserver {
     }
 
     /// Opens the keyring with the cluster key in use or, if the keyring now needs another one, with a matching key from
-    /// the key files. Without such a key, the node is sealed.
+    /// the key files.
     fn open_keyring(&self, view: &View<'_>) -> Result<(), Box<dyn std::error::Error>> {
         let mut first_error = match self.sealer.reload(view)? {
             Ok(()) if self.sealer.cluster_key().is_some() => return Ok(()),
@@ -63,10 +66,6 @@ impl InternalTableObserver {
             None | Some(keyring::KeyringError::Empty) => Ok(()),
             // The node is replaying the log from before it joined, when the cluster may have had an earlier key.
             Some(keyring::KeyringError::WrongClusterKey { .. }) if !self.has_joined(view)? => Ok(()),
-            Some(error @ keyring::KeyringError::WrongClusterKey { .. }) => {
-                self.sealer.discard_keys(view);
-                Err(error.into())
-            }
             Some(error) => Err(error.into()),
         }
     }

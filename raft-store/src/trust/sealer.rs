@@ -112,13 +112,19 @@ impl KeyringSealer {
         }))
     }
 
-    /// Discards all keys, because the keyring of a view needs a cluster key that this node lacks. The data key that it
-    /// knows has been retired, and must not seal anything more. Keys from a later view are kept.
-    pub fn discard_keys(&self, view: &View<'_>) {
-        if self.keyring.load().as_ref().is_some_and(|ring| ring.revision <= view.revision()) {
+    /// Discards all keys if a view, whose keyring this node cannot open, has a newer data key. A retired key must not
+    /// seal anything more. Without a newer data key, the node's cluster key belongs to a superseded rotation, and the
+    /// node needs its data keys to take part in the next one.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn discard_retired_keys(&self, view: &View<'_>) -> Result<(), AbortError> {
+        let next_key_id = keyring::next_key_id(view)?;
+        if self.sealing_key_id().is_some_and(|id| id + 1 < next_key_id) {
             self.keyring.store(None);
             self.cluster_key.store(None);
         }
+        Ok(())
     }
 
     /// Returns whether the node can neither seal nor open fields.
@@ -275,6 +281,20 @@ mod tests {
         let error = with_view(&store, |view| sealer.unseal(wrong_key, view).unwrap());
         assert_eq!(error, Err(KeyringError::WrongClusterKey { held: current, needed: key.id().to_string() }));
         assert!(sealer.is_sealed() && sealer.cluster_key().is_none());
+    }
+
+    #[test]
+    fn keys_are_discarded_only_when_a_newer_data_key_exists() {
+        let (sealer, _, first) = new_sealer();
+        let store = MemoryStore::new(NOW, crate::trust::TABLES);
+        let other_key = ClusterKey::generate(&fill);
+        add_data_key(&store, &first, &other_key);
+        with_view(&store, |view| sealer.discard_retired_keys(view).unwrap());
+        assert!(sealer.seal(b"row", b"secret").is_ok());
+        add_data_key(&store, &DataKey::generate(FIRST_KEY_ID + 1, &fill), &other_key);
+        with_view(&store, |view| sealer.discard_retired_keys(view).unwrap());
+        assert_eq!(sealer.seal(b"row", b"secret"), Err(SealError::NodeSealed));
+        assert!(sealer.cluster_key().is_none());
     }
 
     #[test]

@@ -226,6 +226,18 @@ async fn node_left_behind_by_a_key_rotation_is_sealed_until_it_gets_the_key() {
 
     members[stopped_index].start().await;
     wait_until("the member is sealed", || control(&members[stopped_index]).status().sealed).await;
+
+    let term = control(&members[leader]).status().term;
+    while control(&members[leader]).status().term == term {
+        // The request can fail although the transfer succeeds, because the member leads only for a moment.
+        drop(control(&members[leader]).transfer_leadership(&StoreRequest::new("test"), Some(id)).await);
+    }
+    wait_until("the sealed member has passed leadership on", || {
+        let status = control(&members[stopped_index]).status();
+        status.term > term && status.leader.is_some_and(|leader| leader != id)
+    })
+    .await;
+
     let key_file = |index: usize| members[index].options.data_dir.join("cluster.key");
     std::fs::copy(key_file(leader), key_file(stopped_index)).unwrap();
     wait_until("the member is unsealed", || !control(&members[stopped_index]).status().sealed).await;
