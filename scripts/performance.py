@@ -5,8 +5,9 @@
     performance.py compare A B       the ratios to peers in two files, and how far they lie apart; exit status 1 when
                                      one that both have differs by more than 15 %
 
-A table stands between `<!-- table: NAME.json -->` and `<!-- end -->`, a single figure between `<!-- figure: NAME -->`
-and `<!-- -->` (FIGURES has the names); what stands there is replaced.
+A table of results stands between `<!-- table: NAME.json -->` and `<!-- end -->`, a table of CPU times between
+`<!-- cpu: NAME.json -->` and `<!-- end -->`, and a single figure between `<!-- figure: NAME -->` and `<!-- -->`
+(FIGURES has the names); what stands there is replaced.
 """
 
 import json
@@ -28,7 +29,7 @@ PAGES = [
     DOCS / "reference/performance.md",
     DOCS / "operate/sizing.md",
 ]
-TABLE = re.compile(r"(<!-- table: (?P<name>[\w.-]+) -->\n).*?(<!-- end -->)", re.DOTALL)
+TABLE = re.compile(r"(<!-- (?P<kind>table|cpu): (?P<name>[\w.-]+) -->\n).*?(<!-- end -->)", re.DOTALL)
 FIGURE = re.compile(r"(<!-- figure: (?P<name>[^>]+) -->).*?(<!-- -->)")
 # Of two runs of the bench: more is no agreement.
 APART = 0.15
@@ -134,6 +135,52 @@ FIGURES: dict[str, tuple[str, str, Callable[[Row], str]]] = {
 }
 
 
+# The rows of the table of CPU times, and the benchmarks that they come from. Each sends its requests to one node.
+CPU_ROWS = {
+    "Token, `client_credentials`, ES256, single node": ES256,
+    "Token, `client_credentials`, RS256, single node": RS256,
+    "Token, `client_credentials`, ES256": "tokens, ES256, one follower, 32 connections",
+    "Introspection of a client's token": "introspection of a client token, linearizable, one follower, 32 clients",
+    "Introspection of a user's token": (
+        "introspection of a user token (5 groups), linearizable, one follower, 32 clients"
+    ),
+    "Userinfo": "userinfo with a user token (5 groups), linearizable, one follower, 32 clients",
+    "Revocation": "durable transactions, 64 in flight, one follower",
+    "Authorization code redemption": "authorization code redemption, 32 in flight, one follower",
+    "SCIM: create a user without a password": "SCIM: create user, 32 in flight, one follower",
+    "SCIM: get a user by ID": "SCIM: get user by ID, 32 clients, one follower, 18000 users loaded",
+    "Password sign-in": "sign-in, 8 in flight, one follower, 2 password threads",
+}
+
+
+def format_cpu_time(microseconds: int) -> str:
+    """Rounds to two digits."""
+    rounded = float(f"{microseconds:.2g}")
+    return f"{rounded / 1000:g} ms" if rounded >= 1000 else f"{rounded:g} µs"
+
+
+def cpu_cells(row: Row) -> list[str]:
+    """Returns the CPU time per request of the receiving node, the leader and the other node, and the rate per core."""
+    note = next(note for note in row["notes"] if "load generator" in note)
+    # The note lists the leader, the receiving follower and the other follower, or a single node; then the generator.
+    *nodes, _ = (int(time) for time in re.findall(r"(\d+) µs per request", note))
+    if len(nodes) == 1:
+        receiving, others = nodes[0], ["", ""]
+    else:
+        leader, receiving, other = nodes
+        others = [format_cpu_time(leader), format_cpu_time(other)]
+    return [format_cpu_time(receiving), *others, spaced(float(f"{1e6 / receiving:.2g}"))]
+
+
+def cpu_table(run: Run) -> str:
+    """Returns the table of CPU times, with those of its rows that the run has."""
+    rows = {row["what"]: row for row in run["rows"]}
+    heading = ["Request", "Receiving node", "Leader", "Other node", "Requests per second per core"]
+    out = [line(heading), "|" + "---|" * len(heading)]
+    out += [line([request, *cpu_cells(rows[what])]) for request, what in CPU_ROWS.items() if what in rows]
+    return "\n".join(out) + "\n"
+
+
 def written(page: str, read: Callable[[str], Run]) -> str:
     """The page with today's tables and figures."""
 
@@ -143,8 +190,11 @@ def written(page: str, read: Callable[[str], Run]) -> str:
         # Without such a row the figure stays: `make bench` may have measured a part.
         return found[1] + write(rows[0]) + found[3] if rows else found[0]
 
-    page = TABLE.sub(lambda found: found[1] + "\n" + table(read(found["name"])) + "\n" + found[3], page)
-    return FIGURE.sub(one, page)
+    def whole_table(found: re.Match[str]) -> str:
+        write = cpu_table if found["kind"] == "cpu" else table
+        return found[1] + "\n" + write(read(found["name"])) + "\n" + found[4]
+
+    return FIGURE.sub(one, TABLE.sub(whole_table, page))
 
 
 def ratios(run: Run) -> dict[tuple[str, str], float]:
@@ -212,6 +262,20 @@ class Test(unittest.TestCase):
         self.assertIn("| memory of an empty node (RSS) | 57 MiB |  |  |  |  |  |", once)
         self.assertTrue(once.startswith("above\n") and once.endswith("<!-- end -->\nbelow\n") and "old" not in once)
         self.assertEqual(written(once, lambda _: self.RUN), once)
+
+    def test_cpu_times_are_assigned_to_their_nodes(self) -> None:
+        def usage(microseconds: int) -> str:
+            return f"50% of a core, {microseconds} µs per request"
+
+        single = f"27 runs; node {usage(135)}; load generator {usage(44)}"
+        cluster = f"leader {usage(340)}; followers {usage(1260)}, and {usage(23)}; load generator {usage(109)}"
+        rows = [{"what": ES256, "notes": [single]}, {"what": CPU_ROWS["Revocation"], "notes": ["7 guards", cluster]}]
+        page = written("<!-- cpu: x.json -->\n<!-- end -->", lambda _: {"rows": rows})
+        self.assertIn("single node | 140 µs |  |  | 7,400 |\n| Revocation | 1.3 ms | 340 µs | 23 µs | 790 |\n", page)
+
+    def test_the_main_benchmark_has_every_row_of_the_cpu_table(self) -> None:
+        measured = {row["what"] for row in load(DOCS / QUICK)["rows"]}
+        self.assertEqual(set(CPU_ROWS.values()) - measured, set())
 
     def test_a_figure_is_the_same_on_each_page(self) -> None:
         page = "<!-- figure: empty node -->55 MiB<!-- --> and <!-- figure: startup -->0.1 s<!-- -->"
