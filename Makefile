@@ -15,6 +15,8 @@ BUILD := $(BUILD_DEMO) --profile test
 BUILD_RELEASE := cargo build --locked --release -p woad -p woadctl
 # One build serves both targets: a deliberate bug is active only if the environment selects it.
 ACCESS_SIMULATOR := cargo run --locked --profile search -p woad-access-simulator --features mutants
+# The directory of the programs under test, in the target directory.
+PROGRAMS := debug
 # The number of users in a benchmark. PEOPLE is its former name.
 USERS ?= $(PEOPLE)
 
@@ -52,18 +54,22 @@ test: ## build and run all tests; ARGS is passed to cargo-nextest
 	@$(RUN) scripts/plan.sh test
 	@$(STEP) 'set-up' scripts/setup.sh test
 	@$(STEP) 'build tests and the programs under test' $(BUILD) --bins --tests
-	@$(STEP) 'packages' env WOAD_PACKAGE_FAST=1 $(SH) 'exec scripts/package.sh "$$CARGO_TARGET_DIR/debug/packages" debug'
+	@$(STEP) 'packages' env WOAD_PACKAGE_FAST=1 $(SH) 'exec scripts/package.sh "$$CARGO_TARGET_DIR/$(PROGRAMS)/packages" $(PROGRAMS)'
 	@$(STEP) 'tests' scripts/test.sh $(ARGS)
 	@$(STEP) 'examples in the documentation' cargo test --locked --workspace --doc --quiet
 
 .PHONY: test-full
 test-full: export WOAD_FULL = 1
-test-full: test ## run all tests at their full size
+test-full: ## run all tests at their full size, against release builds of woad and woadctl
+	@WOAD_RELEASE=1 $(STEP) 'set-up (release)' scripts/setup.sh build
+	@$(STEP) 'build (release)' $(BUILD_RELEASE)
+	@$(SH) 'cd "$$CARGO_TARGET_DIR"; mkdir -p full; cp -pf release/woad release/woadctl full; ln -sfn ../debug/examples full/examples'
+	@$(SH) 'WOAD_BIN_DIR=$$CARGO_TARGET_DIR/full exec $(MAKE) test PROGRAMS=full'
 
 .PHONY: test-console
 test-console: ## do the everyday tasks in Chromium, and check every page with axe and save screenshots of it
 	@$(SH) 'rm -rf "$${WOAD_ARTIFACTS:-$$WOAD_CACHE/artifacts}/gallery"'
-	@$(MAKE) test-full ARGS="--run-ignored all -E 'test(/^(gallery|everyday_tasks|certificate|saml_modules|saml_idp_products)::.*chromium/)'"
+	@WOAD_FULL=1 $(MAKE) test ARGS="--run-ignored all -E 'test(/^(gallery|everyday_tasks|certificate|saml_modules|saml_idp_products)::.*chromium/)'"
 
 .PHONY: test-sites
 test-sites: ARGS = --run-ignored only -E 'binary(authorization) & test(/^sites::/)'

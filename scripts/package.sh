@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# package.sh OUT [release|debug]: builds woad_….deb and woad-….rpm in the directory OUT from the woad and woadctl binaries
-# of that profile. Both packages contain the same files. Does nothing if OUT already has packages of the same binaries.
+# package.sh OUT [PROFILE]: builds woad_….deb and woad-….rpm in the directory OUT from the woad and woadctl binaries in
+# $CARGO_TARGET_DIR/PROFILE (default: release). Both packages contain the same files. Does nothing if OUT already has
+# packages of the same binaries.
 #
 #   WOAD_VERSION           the package version; the binaries must be built with the same value (default: from Cargo.toml)
 #   WOAD_PACKAGE_REVISION  distinguishes packages of the same version (default: 1)

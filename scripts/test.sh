@@ -2,7 +2,7 @@
 # test.sh [ARGS for the runner]: runs the tests of all crates with cargo-nextest (scripts/nextest.sh), or with cargo test
 # if it cannot be installed. Sets the environment variables that the system tests read:
 #
-#   WOAD_BIN_DIR       directory of the binaries under test (woad, woadctl), development profile
+#   WOAD_BIN_DIR       directory of the binaries under test (woad, woadctl); the development build unless set
 #   WOAD_PYTHON        Python with tests/requirements.txt
 #   WOAD_NODE_MODULES  packages of tests/web, if Node and npm are installed
 #   WOAD_ARTIFACTS     directory for test artifacts (screenshots)
