@@ -13,15 +13,14 @@ use woad_tests::AdminClient;
 
 use crate::harness::{BenchCluster, request_with_token, token_request};
 use crate::load::{RepeatWorkload, RequestSpec, RunSeries};
+use crate::measure::RUNS;
 use crate::report::{Report, ResultRow};
 use crate::sign_in_burst::{CLIENTS, THINK_TIME, UntilWorkload};
 use crate::{import, introspection, load, runner};
 
 const READERS: usize = 32;
-const RUNS: usize = 5;
 const RUN_DURATION: Duration = Duration::from_secs(2);
-/// The number of users that decisions are requested for. They are also the members of the group that the dry run
-/// targets.
+/// The number of users that decisions are requested for. They also have the attribute that the dry run selects.
 const MEMBERS: usize = 200;
 const SCHEMA: &str = "entity Page; action edit appliesTo { principal: User, resource: Page };";
 
@@ -105,9 +104,10 @@ async fn measure_decisions(cluster: &BenchCluster, users: &[String], report: &mu
     Ok(())
 }
 
-/// Returns the IDs of the users who would lose a scope if it were denied to the group.
+/// Returns the IDs of the users who would lose a scope if it were denied to those with an attribute. Such a dry run
+/// examines every user, whereas one for a group would examine only its members.
 async fn dry_run_user_ids(admin: &AdminClient, cluster: &BenchCluster) -> anyhow::Result<Vec<String>> {
-    let body = json!({ "with": { "rule": "DENY", "group": "editors", "scopes": ["compute.create"] } });
+    let body = json!({ "with": { "rule": "DENY", "attribute": "job=editor", "scopes": ["compute.create"] } });
     let mut affected = Vec::new();
     let mut after = String::new();
     loop {
@@ -193,6 +193,8 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
         for name in (0..count).step_by(count / MEMBERS).map(import::imported_user_name) {
             send_admin_request(admin, "PUT", &format!("{realm}/groups/name:editors/members/name:{name}"), &Value::Null)
                 .await?;
+            let attribute = format!("{realm}/users/name:{name}/attributes/job");
+            send_admin_request(admin, "PUT", &attribute, &json!({ "value": "editor" })).await?;
             members.push(
                 admin.get_json(&format!("{realm}/users/name:{name}")).await?["id"]
                     .as_str()
