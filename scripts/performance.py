@@ -96,7 +96,8 @@ def times(peer: str) -> Callable[[Row], str]:
     """How many times as fast as that peer."""
 
     def ratio(row: Row) -> str:
-        return next(f"{one['ratio']:.1f}" for one in row["peers"] if one["peer"].startswith(peer))
+        value = next(one["ratio"] for one in row["peers"] if one["peer"].startswith(peer))
+        return f"{value:.2f}" if value < 1 else f"{value:.1f}"
 
     return ratio
 
@@ -118,6 +119,7 @@ FIGURES: dict[str, tuple[str, str, Callable[[Row], str]]] = {
         seconds,
     ),
     "ES256 vs oidc-provider": (QUICK, ES256, times("oidc-provider")),
+    "ES256 vs bare signer": (QUICK, ES256, times("bare signer")),
     "RS256 vs oidc-provider": (QUICK, RS256, times("oidc-provider")),
     "VOMS vs voms-server": (
         QUICK,
@@ -126,6 +128,11 @@ FIGURES: dict[str, tuple[str, str, Callable[[Row], str]]] = {
     ),
     "single writes vs etcd": (QUICK, STORE.format(1), times("etcd")),
     "concurrent writes vs etcd": (QUICK, STORE.format(64), times("etcd")),
+    "linearizable vs local reads": (
+        QUICK,
+        "store: linearizable reads of a record, 32 clients, one follower",
+        times("local reads"),
+    ),
     "introspection vs etcd": (
         QUICK,
         "introspection of a client token, linearizable, one follower, 32 clients",
