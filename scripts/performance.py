@@ -111,8 +111,13 @@ FIGURES: dict[str, tuple[str, str, Callable[[Row], str]]] = {
     "tokens RS256": (QUICK, RS256, rate),
     "sign-ins": (QUICK, "sign-in, 8 in flight, one follower, 2 password threads", rate),
     "write outage": (QUICK, "leader killed: write outage", worst_seconds),
+    "rolling restart": (
+        QUICK,
+        "rolling restart of both followers, clients at the leader: write outage",
+        worst_seconds,
+    ),
     "empty node": (QUICK, "memory of an empty node (RSS)", figure),
-    "startup": (QUICK, "startup of an empty node, until ready", seconds),
+    "startup": (QUICK, "startup of an empty node, until ready", figure),
     "startup with a million users": (
         LARGE,
         "startup of a follower with 1000000 users, until ready, during writes",
