@@ -47,7 +47,8 @@ pub(super) struct DemoCluster {
     pub(super) grid: GridFiles,
     pub(super) mail_server: MailServer,
     reporter: Reporter,
-    keep_dir: bool,
+    /// Whether the directory is kept after the demo exits.
+    pub(super) keep_dir: bool,
     /// The processes' CPU usage at the start of the current step.
     step_start_cpu: CpuSnapshot,
     _reservation: PortReservation,
@@ -205,13 +206,12 @@ impl DemoCluster {
         self.wait_until(&format!("readiness of node {}", node.number), limit, probe).await
     }
 
-    /// Starts the nodes that are not running, and returns their IDs in the cluster.
-    pub(super) fn start_stopped_nodes(&mut self) -> Result<Vec<u64>, DemoError> {
+    /// Starts the nodes that are not running, and returns the node ID and the process ID of each.
+    pub(super) fn start_stopped_nodes(&mut self) -> Result<Vec<(u64, u32)>, DemoError> {
         let mut started = Vec::new();
         for node in &self.nodes {
             if self.processes.pid(node.number).is_none() {
-                self.processes.start(node)?;
-                started.push(node.id());
+                started.push((node.id(), self.processes.start(node)?));
             }
         }
         Ok(started)

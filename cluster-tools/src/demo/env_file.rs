@@ -43,11 +43,20 @@ pub(super) fn remove_stale(path: &Path) -> Result<(), DemoError> {
 /// Removes the file of the demo in this directory, whose secrets are no longer useful. Keeps the file if another demo
 /// has replaced it since.
 pub(super) fn remove(path: &Path, dir: &Path) {
-    let own_export = format_export(DIR_VARIABLE, &dir.to_string_lossy());
-    if std::fs::read_to_string(path).is_ok_and(|text| text.contains(&own_export)) {
+    if belongs_to_demo(path, dir) {
         // Another process may have removed it first.
         let _ = std::fs::remove_file(path);
     }
+}
+
+/// Writes the file again with the current process IDs, unless it was removed or another demo has replaced it.
+pub(super) fn update(cluster: &DemoCluster, demo: &DemoOutcome) -> Result<(), DemoError> {
+    if belongs_to_demo(&cluster.env_file, cluster.path()) { write(&cluster.env_file, cluster, demo) } else { Ok(()) }
+}
+
+fn belongs_to_demo(path: &Path, dir: &Path) -> bool {
+    let own_export = format_export(DIR_VARIABLE, &dir.to_string_lossy());
+    std::fs::read_to_string(path).is_ok_and(|text| text.contains(&own_export))
 }
 
 fn has_export(bytes: &[u8], name: &str) -> bool {

@@ -8,6 +8,7 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 
 use super::cluster::DemoCluster;
+use super::env_file;
 use super::error::DemoError;
 use super::grid::{HOST, VO};
 use super::grid_client::{self, DEBIAN_CLIENT};
@@ -102,7 +103,8 @@ The cluster keeps running. Five things to try:
             node.id(),
         ));
     }
-    reporter.print_line("\nCtrl-C stops the nodes and removes everything. More to try: docs/get-started/demo.md");
+    let cleanup = if cluster.keep_dir { "keeps their files" } else { "removes everything" };
+    reporter.print_line(&format!("\nCtrl-C stops the nodes and {cleanup}. More to try: docs/get-started/demo.md"));
 }
 
 /// Starts reading the terminal, and returns a channel with one message per line. Returns `None` if there is no
@@ -135,15 +137,16 @@ async fn wait_for_enter(stdin_lines: &mut Option<mpsc::UnboundedReceiver<()>>) {
 
 /// Reports each node that exits; the user may have stopped it on purpose. On a terminal, Enter restarts it. Without a
 /// terminal, returns when no node is left.
-pub(super) async fn watch_nodes(cluster: &mut DemoCluster, reporter: &Reporter) -> DemoError {
+pub(super) async fn watch_nodes(cluster: &mut DemoCluster, demo: &DemoOutcome, reporter: &Reporter) -> DemoError {
     let mut stdin_lines = spawn_stdin_reader();
     loop {
         tokio::select! {
             () = tokio::time::sleep(POLL_INTERVAL) => {}
-            () = wait_for_enter(&mut stdin_lines) => match cluster.start_stopped_nodes() {
-                Ok(started) => started.iter().for_each(|id| reporter.print_line(&format!("Node {id} is restarting."))),
-                Err(error) => return error,
-            },
+            () = wait_for_enter(&mut stdin_lines) => {
+                if let Err(error) = restart_stopped_nodes(cluster, demo, reporter) {
+                    return error;
+                }
+            }
         }
         while let Some((number, status)) = cluster.processes.take_exited() {
             if let Some(node) = cluster.nodes.iter().find(|node| node.number == number) {
@@ -166,6 +169,16 @@ pub(super) async fn watch_nodes(cluster: &mut DemoCluster, reporter: &Reporter) 
             }
         }
     }
+}
+
+/// Restarts the nodes that are not running, and tells the user their new process IDs.
+fn restart_stopped_nodes(cluster: &mut DemoCluster, demo: &DemoOutcome, reporter: &Reporter) -> Result<(), DemoError> {
+    let started = cluster.start_stopped_nodes()?;
+    env_file::update(cluster, demo)?;
+    for (id, pid) in started {
+        reporter.print_line(&format!("Node {id} is restarting, with the process ID {pid}."));
+    }
+    Ok(())
 }
 
 /// Formats the command that restarts a node manually.

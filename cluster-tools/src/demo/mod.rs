@@ -141,7 +141,7 @@ async fn run_and_keep_alive(
     cluster.refresh_node_ids().await;
     steps_finished.set(true);
     interactive::print_guide(cluster, &demo, env_file, reporter).await;
-    Err(DemoStepError::boxed("keeping the nodes running", interactive::watch_nodes(cluster, reporter).await))
+    Err(DemoStepError::boxed("keeping the nodes running", interactive::watch_nodes(cluster, &demo, reporter).await))
 }
 
 /// Waits for SIGINT, SIGTERM or SIGHUP, and returns its name.
