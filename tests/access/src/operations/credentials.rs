@@ -14,7 +14,7 @@ use woad_identity::users::user::{self, CertificateIdentity, DistinguishedName, N
 use super::Operation;
 use super::Performer::{Administrator, Browser, Member, UserAdministrator, Visitor};
 use super::users::{update, with_email};
-use crate::outcome::attempt;
+use crate::outcome::{attempt, require};
 use crate::world::{CA_NAMES, FactorKind, SecretKind, SignInMethod, provider_account};
 
 pub(super) const OPERATIONS: &[Operation] = &[
@@ -122,10 +122,11 @@ pub(super) const OPERATIONS: &[Operation] = &[
         let pending = world.start_sign_in(call.actor()?, SignInMethod::Password)?;
         world.trust_device(&pending)
     }),
-    Operation::new("remove the newest trusted device", Administrator, 1, |world, call| {
-        let record = world.latest::<TrustedDevices>(|_| true)?;
-        let id = record.row.devices[0].id();
-        world.change(|tx, realm| trusted_device::remove(tx, &realm.key, record.key.1, &id, &call.caller))
+    Operation::new("remove a trusted device of <user>", Administrator, 1, |world, call| {
+        let user = call.user(0)?;
+        let record = world.list::<TrustedDevices>().into_iter().find(|record| record.key.1 == user);
+        let id = require(record, "trusted device")?.row.devices[0].id();
+        world.change(|tx, realm| trusted_device::remove(tx, &realm.key, user, &id, &call.caller))
     }),
     Operation::new("step up", Member, 1, |world, call| {
         world.step_up(&call.secret(world, SecretKind::Session)?, SignInPurpose::SecondFactor, FactorKind::App).map(drop)
