@@ -276,6 +276,29 @@ async fn refused_removal_keeps_the_key_of_the_running_rotation() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn repeated_removal_keeps_the_key_of_the_first() {
+    let (mut members, _) = start_cluster_with_bundle(|_| {}).await;
+    let leader = wait_for_leader(&members).await;
+    let (removed_index, remaining_index) = ((leader + 1) % 3, (leader + 2) % 3);
+    let id = control(&members[removed_index]).status().node;
+
+    let (control, request) = (control(&members[leader]), StoreRequest::new("test"));
+    let remove = || control.remove(&request, id, MemberData::MayExist);
+    let results: [_; 2] = tokio::join!(remove(), remove()).into();
+    let bundles: Vec<_> = results.into_iter().flatten().flatten().collect();
+    assert_eq!(bundles.len(), 1, "only one request may start a rotation");
+    members[removed_index].stop().await;
+
+    wait_until_finished(&members).await;
+    let key = RecoveryBundle::from_text(&bundles[0]).unwrap().cluster_key;
+    for index in [leader, remaining_index] {
+        assert_eq!(load_cluster_key(&members[index]).id(), key.id());
+    }
+    drop(control);
+    stop_all(&mut members).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn no_node_is_left_behind_without_a_quorum_or_while_it_restarts() {
     let (mut members, _) = start_cluster_with_bundle(|_| {}).await;
     let leader = wait_for_leader(&members).await;

@@ -38,6 +38,16 @@ impl Fixture {
         println!("{} writes, logs purged beyond {index} after {elapsed:?}", acknowledged.timestamps.len());
         Ok(acknowledged)
     }
+
+    async fn assert_snapshot_installed(&self, index: usize) -> Result<()> {
+        let metrics = self.node(index).admin.get("/metrics").await?.expect_status(200)?.body;
+        let installs = metrics.lines().find(|line| line.starts_with("woad_snapshot_installs"));
+        ensure!(
+            installs.is_some_and(|line| !line.ends_with(" 0")),
+            "the follower caught up without a snapshot: {installs:?}"
+        );
+        Ok(())
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -54,13 +64,36 @@ async fn follower_rebuilt_from_a_snapshot_has_the_same_data_in_every_table() -> 
     fixture.cluster.nodes[follower].start(None)?;
     let ready = fixture.cluster.nodes[follower].wait_until_ready().await?;
     fixture.cluster.assert_replicas_equal().await?;
-    let metrics = fixture.node(follower).admin.get("/metrics").await?.expect_status(200)?.body;
-    let installs = metrics.lines().find(|line| line.starts_with("woad_snapshot_installs"));
-    ensure!(
-        installs.is_some_and(|line| !line.ends_with(" 0")),
-        "the follower caught up without a snapshot: {installs:?}"
-    );
+    fixture.assert_snapshot_installed(follower).await?;
     println!("ready {ready:?} after its start");
     fixture.assert_writes_durable(&acknowledged).await?;
+    fixture.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn revocation_that_arrives_in_a_snapshot_applies_to_a_cached_token() -> Result<()> {
+    let fixture = Fixture::with_small_snapshots(0).await?;
+    let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
+    let follower = fixture.node((leader + 1) % 3);
+    let others: Vec<usize> = fixture.other_nodes(follower.index).map(|node| node.index).collect();
+    let revoked = follower.https.obtain_token(&fixture.client).await?;
+    let kept = follower.https.obtain_token(&fixture.client).await?;
+    for token in [&revoked, &kept] {
+        ensure!(follower.https.introspect(&fixture.client, token).await?.active() == Some(true));
+    }
+
+    follower.pause()?;
+    // Entries that the leader has already sent wait in the follower's socket, so the revocation comes after them.
+    fixture.write_until_purged(&others, fixture.node(leader).status_number("last_log").await?).await?;
+    fixture.node(leader).https.revoke(&fixture.client, &revoked).await?.expect_status(200)?;
+    fixture.write_until_purged(&others, fixture.node(leader).status_number("last_log").await?).await?;
+    follower.resume()?;
+
+    for (token, expected) in [(&revoked, false), (&kept, true)] {
+        let introspect = async || follower.https.introspect(&fixture.client, token).await.ok()?.active();
+        let (is_active, _) = eventually("the follower introspects tokens again", TIMEOUT, introspect).await?;
+        ensure!(is_active == expected, "the follower reports active: {is_active}");
+    }
+    fixture.assert_snapshot_installed(follower.index).await?;
     fixture.cluster.finish().await
 }

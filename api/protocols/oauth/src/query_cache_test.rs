@@ -9,12 +9,17 @@ use serde_json::{Value, json};
 use woad_identity::clients::client::{self, ClientPatch};
 use woad_identity::realms::realm::{self, RealmPatch};
 use woad_identity::tokens::consent;
+use woad_identity::users::admin_role::RoleHolder;
+use woad_identity::users::app_role::{
+    RoleAssignment, RoleAssignments, RoleCatalogue, RoleCatalogues, RoleDefinition, RoleName,
+};
 use woad_identity::users::group::{self, MembershipPeriod, NewGroup};
 use woad_identity::users::user::Provenance;
-use woad_identity::{Caller, ClientId, GroupId};
-use woad_test_realm::vo;
+use woad_identity::{Caller, ClientId, GroupId, UserId};
+use woad_test_realm::{cheap_password_hash, vo};
 
 use crate::testing::{ANNA, FORM_CONTENT_TYPE, Fixture, NOW_MS, basic};
+use crate::user_testing::{WEB, WEB_SCOPES};
 
 const MILLISECOND: Duration = Duration::from_millis(1);
 
@@ -42,6 +47,15 @@ impl Fixture {
 
     async fn obtain_access_token(&self) -> String {
         self.obtain_user_tokens().await["access_token"].as_str().unwrap().to_owned()
+    }
+
+    /// Signs a user in at `web` or `other`, and returns the access token.
+    async fn obtain_access_token_of(&self, user_name: &str, client: &str) -> String {
+        let cookie = format!("__Host-woad={}", self.sign_in_user(user_name).reveal());
+        let query = WEB.replace("client_id=web", &format!("client_id={client}"));
+        let code = self.obtain_code(&cookie, &query, WEB_SCOPES).await;
+        let form = format!("grant_type=authorization_code&code={code}&redirect_uri=https%3A%2F%2Frp.example%2Fcb");
+        self.post_form("/token", client, &form).await.json()["access_token"].as_str().unwrap().to_owned()
     }
 
     /// Returns whether a user's token works for introspection and userinfo, which must agree.
@@ -133,6 +147,33 @@ async fn response_for_one_client_is_not_served_to_another() {
 }
 
 #[tokio::test]
+async fn each_user_and_each_pairwise_sector_has_its_own_cached_response() {
+    let fixture = Fixture::with_user();
+    let ben = UserId([9; 16]);
+    fixture.insert_user(ben, "ben", "Ben", Some(&cheap_password_hash()));
+    let patch = ClientPatch { pairwise_sector: Some("rp.example".into()), ..ClientPatch::default() };
+    fixture.patch_client("other", &patch);
+    let mut tokens = Vec::new();
+    for (name, id, client) in
+        [("anna", ANNA, "web"), ("ben", ben, "web"), ("anna", ANNA, "other"), ("ben", ben, "other")]
+    {
+        let token = fixture.obtain_access_token_of(name, client).await;
+        assert!(fixture.is_accepted(&token).await);
+        tokens.push((name, id, client, token));
+    }
+    for (name, id, client, token) in &tokens {
+        let claims = fixture.repeat(async || fixture.userinfo(token).await.json()).await;
+        assert_eq!(claims["preferred_username"], *name);
+        assert_eq!(claims["sub"] == id.to_string(), *client == "web", "{name} at {client}");
+        assert_eq!(fixture.repeat(async || fixture.introspect(token).await).await["sub"], claims["sub"]);
+    }
+    fixture.set_user_active(ben, false);
+    for (name, _, client, token) in &tokens {
+        assert_eq!(fixture.is_accepted(token).await, *name == "anna", "{name} at {client}");
+    }
+}
+
+#[tokio::test]
 async fn every_revocation_applies_to_a_cached_token() {
     let fixture = Fixture::with_user();
     let (web, system) = (ClientId::parse("web").unwrap(), Caller::system());
@@ -199,6 +240,25 @@ async fn membership_starts_and_ends_in_cached_responses_without_a_write() {
     fixture.run_operation(|tx| group::add_member(tx, &vo(), ANNA, new.id, period, provenance, &Caller::system()));
     for expected in [0, 1, 1, 0] {
         assert_eq!(fixture.repeat(&groups).await, expected);
+        fixture.advance_time(MILLISECOND);
+    }
+}
+
+#[tokio::test]
+async fn role_starts_and_ends_in_cached_userinfo_without_a_write() {
+    let fixture = Fixture::with_user();
+    let token = fixture.obtain_access_token().await;
+    let has_role = async || fixture.userinfo(&token).await.json()["roles"] == json!(["editor"]);
+    assert!(!fixture.repeat(&has_role).await);
+    fixture.commit(|tx| {
+        let catalogue = RoleCatalogue { roles: [("editor".to_owned(), RoleDefinition::default())].into() };
+        tx.put::<RoleCatalogues>((vo(), "web".to_owned()), catalogue).unwrap().unwrap();
+        let key = (vo(), RoleHolder::User(ANNA), RoleName::from_stored("web", "editor"));
+        let assignment = RoleAssignment { starts_ms: NOW_MS + 1, expires_ms: NOW_MS + 3, ..RoleAssignment::default() };
+        tx.put::<RoleAssignments>(key, assignment).unwrap().unwrap();
+    });
+    for expected in [false, true, true, false] {
+        assert_eq!(fixture.repeat(&has_role).await, expected);
         fixture.advance_time(MILLISECOND);
     }
 }
