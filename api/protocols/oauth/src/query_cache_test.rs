@@ -6,13 +6,11 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use http::header::{AUTHORIZATION, CONTENT_TYPE};
 use serde_json::{Value, json};
+use woad_authorization::role::{self, RoleName, RoleSettings};
 use woad_identity::clients::client::{self, ClientPatch};
 use woad_identity::realms::realm::{self, RealmPatch};
 use woad_identity::tokens::consent;
 use woad_identity::users::admin_role::RoleHolder;
-use woad_identity::users::app_role::{
-    RoleAssignment, RoleAssignments, RoleCatalogue, RoleCatalogues, RoleDefinition, RoleName,
-};
 use woad_identity::users::group::{self, MembershipPeriod, NewGroup};
 use woad_identity::users::user::Provenance;
 use woad_identity::{Caller, ClientId, GroupId, UserId};
@@ -250,12 +248,11 @@ async fn role_starts_and_ends_in_cached_userinfo_without_a_write() {
     let token = fixture.obtain_access_token().await;
     let has_role = async || fixture.userinfo(&token).await.json()["roles"] == json!(["editor"]);
     assert!(!fixture.repeat(&has_role).await);
+    let editor = RoleName::from_stored("web", "editor");
+    fixture.commit(|tx| role::define(tx, &vo(), &editor, &RoleSettings::default(), &Caller::system()).unwrap());
+    let period = MembershipPeriod { starts_ms: NOW_MS + 1, expires_ms: NOW_MS + 3 };
     fixture.commit(|tx| {
-        let catalogue = RoleCatalogue { roles: [("editor".to_owned(), RoleDefinition::default())].into() };
-        tx.put::<RoleCatalogues>((vo(), "web".to_owned()), catalogue).unwrap().unwrap();
-        let key = (vo(), RoleHolder::User(ANNA), RoleName::from_stored("web", "editor"));
-        let assignment = RoleAssignment { starts_ms: NOW_MS + 1, expires_ms: NOW_MS + 3, ..RoleAssignment::default() };
-        tx.put::<RoleAssignments>(key, assignment).unwrap().unwrap();
+        role::grant(tx, &vo(), &editor, RoleHolder::User(ANNA), period, &Caller::system()).unwrap();
     });
     for expected in [false, true, true, false] {
         assert_eq!(fixture.repeat(&has_role).await, expected);
