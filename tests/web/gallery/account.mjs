@@ -35,7 +35,7 @@ async function deletionRequest() {
 
 async function certificateRequest() {
   const { follow, look, open, push, type } = await signIn(asked.user);
-  await open('/account/certificates');
+  await open('/account/certificates', 'account-certificates');
   await follow('Request to link a certificate');
   const pem = readFileSync(new URL('../../voms/pki/user2.cert.pem', import.meta.url), 'utf8');
   await type({ 'Name for the certificate': 'Transfer robot', 'Certificate in PEM format': pem });
@@ -49,7 +49,7 @@ async function certificateRequest() {
 
 async function viewAsUser() {
   const { field, follow, look, menu, open, openMenu, page, push, says } = await signIn(asked.administrator);
-  await open(`/people?search=${asked.user}`);
+  await open(`/people?search=${asked.user}`, 'console-people-search');
   await follow(/^Test User/);
   await openMenu('More');
   await push('View as this user');
