@@ -27,8 +27,11 @@ const ACTIVATION_HOUR: u64 = 48;
 const TOKENS_PER_STEP: usize = 100;
 /// The maximum token lifetime, in hours. A token must verify until it expires.
 const MONTH_HOURS: u64 = 30 * 24;
-/// A step takes a second, and the leader checks for due work every two seconds.
-const TIMEOUT: Duration = Duration::from_secs(40);
+/// The time limit for a step, which normally takes a second.
+const STEP_TIMEOUT: Duration = Duration::from_secs(40);
+/// The leader checks the keys when its wall clock has advanced by a minute. After a step, cluster time may not have
+/// followed the wall clocks yet, and the keys then change only at the next check, a real minute later.
+const ROTATION_TIMEOUT: Duration = STEP_TIMEOUT.saturating_add(Duration::from_mins(1));
 
 fn decode_part(part: Option<&str>) -> Result<Vec<u8>> {
     Ok(BASE64_URL_SAFE_NO_PAD.decode(part.context("a part is missing")?)?)
@@ -112,7 +115,7 @@ impl LoadGenerator {
             state.issued_count.load(Ordering::Relaxed) >= before + TOKENS_PER_STEP
         };
         let poll = async || self.nodes.iter().zip(before).all(has_issued_enough).then_some(());
-        eventually("tokens are issued", TIMEOUT, poll).await.map(drop)
+        eventually("tokens are issued", STEP_TIMEOUT, poll).await.map(drop)
     }
 
     /// Refetches the keys of each service whose cache has expired.
@@ -142,7 +145,7 @@ impl LoadGenerator {
             if hour < ACTIVATION_HOUR {
                 ensure!(is_key_replaced().await == Some(false), "the next key is already signing in hour {hour}");
             } else {
-                eventually("the next key signs", TIMEOUT, async || {
+                eventually("the next key signs", ROTATION_TIMEOUT, async || {
                     is_key_replaced().await.filter(|is_replaced| *is_replaced)
                 })
                 .await?;
@@ -155,7 +158,7 @@ impl LoadGenerator {
         }
         let is_unpublished =
             async || fetch_keys(&first_node.endpoint).await.ok().filter(|keys| !keys.contains_key(&first));
-        eventually("the first key is published no more", TIMEOUT, is_unpublished).await.map(drop)
+        eventually("the first key is published no more", ROTATION_TIMEOUT, is_unpublished).await.map(drop)
     }
 }
 
@@ -167,7 +170,7 @@ fn set_clock(file: &Path, hour: u64) -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "five weeks take half a minute; the same is tested without processes for a year and a half"]
+#[ignore = "five weeks take about a minute; the same is tested without processes for a year and a half"]
 async fn services_that_fetch_the_keys_once_a_day_reject_no_token() -> Result<()> {
     let dir = tempfile::tempdir()?;
     let clock = dir.path().join("clock");
